@@ -21,12 +21,12 @@ package struct Explanation: Sendable {
 
   package private(set) var breach: BreachExplanation?
 
-  /// Why it went badly. With several faults, there's a line for each that does harm alone.
+  /// Why it went badly. With several faults, there's a line for each that does harm alone, with that harm.
   package var reasons: [Story.Line] {
     findings.map { finding in
       var line: Story.Line = finding.reason
       let cost: String? = whatIfs?.stopsAtPlayhead == true ? finding.costSoFar : finding.cost
-      line.aside = cost ?? line.aside
+      if findings.count > 1 { line.aside = cost.map { "That fault alone: \($0)" } }
       return line
     }
   }
@@ -35,8 +35,9 @@ package struct Explanation: Sendable {
   /// Whether the reruns that could change the `reasons` are done.
   package private(set) var isReasonSettled = false
 
-  /// The trace records of the moves behind the broken guarantee, or else the main harm.
+  /// The trace records of the moves behind the breach or the main harm, and of those that did no harm.
   private var culprits: Set<Int> = []
+  private var idle: Set<Int> = []
 
   /// Nil until the reruns are done, or if there can't be any.
   package private(set) var whatIfs: WhatIfTable?
@@ -102,10 +103,15 @@ package struct Explanation: Sendable {
   /// The lines that tell how it came about.
   package var steps: [Story.Line] { withAsides(breach?.steps ?? episode.outline.lines) }
 
-  /// Returns some of the episode's lines, with each of the `reasons` saying how much it accounts for.
+  /// Returns some of the episode's lines, with what the reruns have shown about them.
   func withAsides(_ lines: [Story.Line]) -> [Story.Line] {
-    let reasons: [Story.Line] = reasons.filter { $0.aside != nil }
-    return lines.map { line in reasons.first { $0.entry.isSame(as: line.entry) } ?? line }
+    let reasons: [Story.Line] = reasons
+    return lines.map { line in
+      var line: Story.Line = line
+      line.aside = reasons.first { $0.entry.isSame(as: line.entry) }?.aside
+      line.entry.tally?.cleared = idle
+      return line
+    }
   }
 
   /// Returns whether a line is one of the `reasons`.
@@ -124,9 +130,10 @@ package struct Explanation: Sendable {
   /// the next steps follow from it.
   package func account(of lines: [Story.Line]) -> (leadingReasons: [Story.Line], lines: [Story.Line]) {
     let reasons: [Story.Line] = reasons
-    guard reasons.count == 1, let reason = reasons.first, lines.contains(where: isReason) else {
-      return (reasons, lines.filter { !isReason($0) })
+    let missing: [Story.Line] = reasons.filter { reason in
+      !lines.contains { $0.entry.isSame(as: reason.entry) }
     }
+    guard reasons.count == 1, missing.isEmpty, let reason = reasons.first else { return (missing, lines) }
     let isStep = reason.entry.conditionStart == nil && reason.tally == nil
     let hasOwnHeadline = reason.kind == breach?.problem.worst.kind
     if lines.count <= 6 || isStep || hasOwnHeadline { return ([], lines) }
@@ -269,50 +276,47 @@ package struct Explanation: Sendable {
   ///
   /// - Parameter omissions: The versions that have been played with some moves left out.
   private mutating func weighFaults(in actual: WhatIf, omissions: [WhatIf], with player: inout WhatIfPlayer) {
-    let (plan, harms) = (player.plan, impact.harmfulIndicators)
-    let faults: [Intervention] = plan.faults
-    func version(without removed: [Intervention]) -> WhatIf? {
-      omissions.first { $0.omittedRecords == removed.map(\.entry.record) }
-        ?? player.play(plan.without(removed))
-    }
+    let (faults, harms) = (player.plan.faults, impact.harmfulIndicators)
+    guard let main = harms.first else { return findReason() }
     func worsened(in run: WhatIf, since other: WhatIf) -> [Int] {
       harms.filter { impact.indicators[$0].isWorse(run.costs[$0], than: other.costs[$0]) }
     }
     let singles: [WhatIf] = omissions.filter { $0.omittedRecords.count == 1 }
-    guard let main = harms.first else { return findReason() }
-    culprits = Set(singles.filter { worsened(in: actual, since: $0).contains(main) }.map(\.omittedRecords[0]))
-    var idle: Set<Int> = Set(
-      singles.filter { worsened(in: actual, since: $0).isEmpty }.map(\.omittedRecords[0]))
     let records: [Int] = faults.map(\.entry.record)
-    guard !faults.isEmpty, let calm = version(without: faults) else { return findReason() }
+    culprits = Set(
+      singles.filter { worsened(in: actual, since: $0).contains(main) }.flatMap(\.omittedRecords))
+    idle = Set(singles.filter { worsened(in: actual, since: $0).isEmpty }.flatMap(\.omittedRecords))
+    // If any of them would have been enough, none has masked the others.
+    if culprits.isDisjoint(with: records) { idle.subtract(records) }
+    let suspects: [Intervention] = faults.filter { !idle.contains($0.entry.record) }
+    guard !suspects.isEmpty,
+      let calm = omissions.first(where: { $0.omittedRecords == suspects.map(\.entry.record) })
+        ?? player.play(player.plan.without(suspects))
+    else { return findReason() }
     let caused: [Int] = worsened(in: actual, since: calm)
     guard caused.contains(main) else { return findReason(for: [main], clearing: Set(records)) }
-    guard faults.count > 1 else { return findReason(for: caused, clearing: idle) }
+    findReason(for: caused, clearing: idle)
+    guard suspects.count > 1 else { return }
 
-    // If any of them would have been enough, none has masked the others.
-    if idle.isSuperset(of: records) { idle.subtract(records) }
-    let ranked: [Intervention] = [false, true].flatMap { isIdle in
-      faults.filter { idle.contains($0.entry.record) == isIdle }
+    if suspects.count > Self.maxSolos { apology = "Only \(Self.maxSolos) of the faults were rerun alone." }
+    let solos: [WhatIf] = suspects.prefix(Self.maxSolos).compactMap { fault in
+      var version: WhatIf = player.plan.without(faults.filter { $0 != fault })
+      version.soloStart = max(fault.start, episode.span.lowerBound)
+      return player.play(version)
     }
-    if faults.count > Self.maxSolos { apology = "Only \(Self.maxSolos) of the faults were rerun alone." }
-    let solos: [(fault: Intervention, run: WhatIf)] = ranked.prefix(Self.maxSolos).compactMap { fault in
-      version(without: faults.filter { $0 != fault }).map { (fault, $0) }
+    var own: [SoloStory.Account] = solos.compactMap { run in
+      worsened(in: run, since: calm).lazy.compactMap { [episode] in
+        run.account(of: $0, beside: actual, in: episode)
+      }.first
     }
-    findReason(for: [main], clearing: idle)
-    let whole: Story.Line? = findings.first?.reason
-    findings = solos.filter { !idle.contains($0.fault.entry.record) }.compactMap { fault, run in
-      worsened(in: run, since: calm).lazy.compactMap { run.solo?.accounts[$0] }.first?
-        .placed(in: episode, for: fault, in: world)
+    let excess: [Int] = ([actual] + solos).map { max(0, $0.costs[main].count - calm.costs[main].count) }
+    let told: Set<String> = Set(solos.flatMap { $0.solo?.conditions ?? [] })
+    if excess[0] * 2 > excess.dropFirst().reduce(0, +) * 3,
+      let joint = finder(clearing: idle).firstCondition(behind: main, besides: told) ?? findings.first?.reason
+    {
+      own.append(SoloStory.Account(reason: joint))
     }
-    let excess: [Int] = ([actual] + solos.map(\.run)).map {
-      max(0, $0.costs[main].count - calm.costs[main].count)
-    }
-    let told: Set<String> = Set(solos.flatMap { $0.run.solo?.conditions ?? [] })
-    guard excess[0] * 2 > excess.dropFirst().reduce(0, +) * 3,
-      var joint = finder(clearing: idle).firstCondition(behind: main, besides: told) ?? whole
-    else { return }
-    findings.removeAll { $0.reason.entry.isSame(as: joint.entry) }
-    if solos.count == faults.count { joint.aside = "No fault alone did as much harm." }
-    findings.append(SoloStory.Account(reason: joint))
+    let distinct: [SoloStory.Account] = own.filter { new in own.first { $0.reason == new.reason } == new }
+    if !distinct.isEmpty { findings = distinct }
   }
 }

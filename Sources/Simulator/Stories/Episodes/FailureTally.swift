@@ -37,9 +37,18 @@ package struct FailureTally: Equatable, Sendable {
     for share in other.causes.shares { causes.add(share) }
   }
 
-  /// What most of them have in common, if there was only one fault. A request can run into one of several,
-  /// and yet have been doomed by another.
-  var mainCause: CauseTally.Share? { faults.count > 1 ? nil : causes.majority(of: count) }
+  /// The records of the faults that reruns have shown to make no difference.
+  var cleared: Set<Int> = []
+
+  /// What most of them have in common, if only one fault can be behind it. A request can run into one of
+  /// several, and yet have been doomed by another.
+  var mainCause: CauseTally.Share? {
+    guard faults.subtracting(cleared).count <= 1, let share = causes.majority(of: count) else { return nil }
+    return share.cause.moves.isDisjoint(with: cleared) ? share : nil
+  }
+
+  /// Whether it may have a `mainCause`, once some faults are cleared.
+  var hasMainCause: Bool { causes.majority(of: count) != nil }
 
   var text: String {
     let times = [sent.lowerBound, sent.upperBound].map(storyTimeText).uniqued()

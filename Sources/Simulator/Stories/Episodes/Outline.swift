@@ -147,7 +147,7 @@ package struct Outline: Equatable, Sendable {
   private mutating func insertIfTally(_ line: Story.Line, roster: Roster) {
     guard let tally = line.tally else { return }
     // With one client and no cause to give, it would only repeat the count in the episode's `Impact`.
-    if roster.clients.count == 1, tally.mainCause == nil {
+    if roster.clients.count == 1, !tally.hasMainCause {
       detailCount += 1
       return
     }

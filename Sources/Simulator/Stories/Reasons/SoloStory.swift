@@ -4,21 +4,9 @@ import Engine
 struct SoloStory: Equatable, Sendable {
   /// Its reason for one harm, and that harm in words, both up to the playhead and as far as it was played.
   struct Account: Equatable, Sendable {
-    var reason: Story.Line
+    let reason: Story.Line
     var costSoFar: String?
     var cost: String?
-
-    /// Returns it with its fault's name, and with the actual story's line for the same thing if there is one.
-    /// The rerun's records aren't in the actual trace.
-    func placed(in episode: Story.Episode, for fault: Intervention, in world: any World) -> Account {
-      let text: String = reason.tally == nil ? reason.entry.text : reason.text
-      let own: Story.Line? = episode.lines.first { $0.text == text && $0.time >= fault.start }
-      let line: Story.Line = Story.Line(
-        reason: text, time: reason.time, record: fault.entry.record, nodes: reason.entry.nodes)
-      let label: String = "With only \(fault.noun(in: world)): "
-      return Account(
-        reason: own ?? line, costSoFar: costSoFar.map { label + $0 }, cost: cost.map { label + $0 })
-    }
   }
 
   /// By the index of the harm's indicator.
@@ -49,13 +37,16 @@ struct SoloStory: Equatable, Sendable {
   }
 }
 
-extension Intervention {
-  fileprivate func noun(in world: any World) -> String {
-    switch command {
-    case .fault(.crash(let id, _)): "\(world.roster.possessive(id)) crash"
-    case .fault(.freeze(let id, _)): "\(world.roster.possessive(id)) freeze"
-    case .fault(.partition), .fault(.isolate): "the partition at \(storyTimeText(start))"
-    default: "the fault at \(storyTimeText(start))"
-    }
+extension WhatIf {
+  /// Returns its reason for a harm as the actual story has it, or nil if another fault kept that from happening.
+  func account(of harm: Int, beside actual: WhatIf, in episode: Story.Episode) -> SoloStory.Account? {
+    guard let account = solo?.accounts[harm], let start = soloStart,
+      let line = episode.lines.first(where: {
+        $0.entry.text == account.reason.entry.text && $0.last.time >= start
+      })
+    else { return nil }
+    // A cost above the real one would read as a contradiction, and the table explains it.
+    guard costs[harm].count <= actual.costs[harm].count else { return SoloStory.Account(reason: line) }
+    return SoloStory.Account(reason: line, costSoFar: account.costSoFar, cost: account.cost)
   }
 }

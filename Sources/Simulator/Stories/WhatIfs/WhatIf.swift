@@ -41,7 +41,6 @@ package struct WhatIf: Equatable, Sendable {
   var cure: String?
 
   /// For a version without a fault, the first decision that came out differently at another fault's node.
-  /// It's followed by what led up to it, if the system reports that.
   var sideEffect: String?
 
   /// Whether it was played to its end, and so has costs.

@@ -202,14 +202,11 @@ struct WhatIfPlan {
     let reduced = runOmitting(moves(of: removed), andFaultsRefusedSince: first.start)
     // A run with another number of nodes differs from the very start.
     let resized = restoringSize(of: reduced)
-    let kept: [Intervention] = faults.filter { !removed.contains($0) }
-    let isSolo: Bool = breach == nil && kept.count == 1 && removed.allSatisfy(faults.contains)
     return WhatIf(
       kind: first.start < span.lowerBound ? .withoutEarlierMove : .withoutMove, title: title(without: first),
       run: resized ?? reduced, divergence: resized == nil ? first.start : .zero,
       setting: removed.count == 1 ? first.command.settingName : nil,
-      omittedRecords: removed.map(\.entry.record),
-      soloStart: isSolo ? max(kept[0].start, span.lowerBound) : nil)
+      omittedRecords: removed.map(\.entry.record))
   }
 
   /// Returns the run without some moves, and without the faults that the simulator refused. For example, a

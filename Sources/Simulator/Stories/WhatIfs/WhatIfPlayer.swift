@@ -104,9 +104,8 @@ struct WhatIfPlayer {
     result.skippedMoves = SkippedMoves(
       among: plan.actual.run.allMoves, in: baseline.latestWorld, rerun: rerun.latestWorld)
     if plan.breach != nil { result.price = priceSentence(for: rerun, comparedTo: baseline) }
-    if result.kind == .withoutMove, let decision = newDecision(in: rerun, since: result.divergence) {
-      let cause = likelyCause(of: decision, in: result).map { " \($0.text)" } ?? ""
-      result.sideEffect = decision.text + cause
+    if result.kind == .withoutMove {
+      result.sideEffect = newDecision(in: rerun, since: result.divergence)?.text
     }
   }
 
@@ -229,25 +228,6 @@ struct WhatIfPlayer {
       let isInRange = entry.time >= start && entry.time <= plan.world.now
       return isInRange && targets.contains(decider) && !actualTexts.contains(entry.text)
     }
-  }
-
-  /// If leaving out a fault made the main cost go up, looks for the reason: a problem that the deciding node
-  /// had before its decision, and that never came up in the actual run.
-  private func likelyCause(of decision: StoryEntry, in version: WhatIf) -> StoryEntry? {
-    guard let mainIndicator = plan.episode.impact.indicators.first,
-      let actualCost = baseline?.measurements.costs(over: span).first,
-      mainIndicator.isWorse(version.costs[0], than: actualCost)
-    else { return nil }
-    let concerns = plan.tracker.concerns
-    let seen = plan.tracker.story.problems.map(\.index)
-    let unseen = concerns.sampled.filter { concerns[$0].severity == .notable && !seen.contains($0) }
-    guard !unseen.isEmpty else { return nil }
-    // To save time, the first rerun didn't check for these minor problems, so it takes a second one.
-    var replay = plan.tracker.rerun(version.run, differingFrom: version.divergence, focus: unseen)
-    replay.advance(to: decision.time)
-    replay.show(replay.latestWorld)
-    let firstReports = replay.story.problems.filter { unseen.contains($0.index) }.map(\.first)
-    return firstReports.first { $0.nodes.first == decision.nodes.first }
   }
 
   /// Says which requests fail only in the rerun, or returns nil if it's no worse than the baseline.

@@ -124,7 +124,10 @@ extension StoryTracker {
       let own = explanation?.episode.span == episode.span ? explanation : nil
       let impact = own?.impact ?? episode.impact
       let all: [Story.Line] = isWhole ? episode.lines.map(\.withRoles) : episode.outline.lines
-      let lines: [Story.Line] = own?.withAsides(all) ?? all
+      // With one client and no cause to give, a tally would only repeat the impact.
+      let lines: [Story.Line] = (own?.withAsides(all) ?? all).filter {
+        isWhole || world.roster.clients.count != 1 || $0.tally == nil || $0.tally?.mainCause != nil
+      }
       var sentences = [episode.breachSentence].compactMap(\.self)
       if episode.hasMoves {
         sentences += impact.harms + impact.remarks
@@ -133,7 +136,7 @@ extension StoryTracker {
       }
       return Story.Passage(
         episode: episode, impact: sentences.isEmpty ? nil : sentences.joined(separator: " "),
-        lines: lines, detailCount: isWhole ? 0 : episode.outline.detailCount)
+        lines: lines, detailCount: isWhole ? 0 : episode.outline.detailCount + all.count - lines.count)
     }
   }
 }

@@ -10,6 +10,8 @@ struct TimeoutCause: Equatable, Sendable {
   private struct Part: Hashable, Sendable {
     let kind: Kind
     let node: NodeID
+    /// The index of the responsible move's trace record, if that's known.
+    var move: Int?
     /// The side of a partition that was cut off.
     var side: [NodeID] = []
   }
@@ -18,6 +20,9 @@ struct TimeoutCause: Equatable, Sendable {
 
   /// What it has in common with a cause that differs only in its nodes.
   var kinds: Set<Kind> { Set(parts.map(\.kind)) }
+
+  /// The records of the moves that it blames.
+  var moves: Set<Int> { Set(parts.compactMap(\.move)) }
 
   /// Fails unless that accounts for every attempt. If a server took the request and never answered, only its
   /// system can say why.
@@ -56,6 +61,7 @@ struct TimeoutCause: Equatable, Sendable {
   /// Notes what kept a request, or its reply, from arriving in time.
   private mutating func add(_ hop: RequestPath.Hop, among attempts: [RequestPath.Ending], by client: NodeID) {
     let message = hop.transit.name
+    let move = hop.fate.move?.index
     guard message.to != client else {
       let isLost = hop.transit.outcome == .lost
       // A partition that stopped a retry as well is one cause, and not two.
@@ -64,7 +70,7 @@ struct TimeoutCause: Equatable, Sendable {
         return retry.fate.kind == .lost(.partition) && retry.fate == hop.fate
       }
       if !stoppedRetry {
-        parts.insert(Part(kind: isLost ? .lostReply : .lateReply, node: message.from))
+        parts.insert(Part(kind: isLost ? .lostReply : .lateReply, node: message.from, move: move))
       }
       return
     }
@@ -78,7 +84,7 @@ struct TimeoutCause: Equatable, Sendable {
       default: .lateRequest
       }
     let node = hop.isolatedSide.contains(message.from) ? message.from : message.to
-    parts.insert(Part(kind: kind, node: node, side: hop.isolatedSide))
+    parts.insert(Part(kind: kind, node: node, move: move, side: hop.isolatedSide))
   }
 
   mutating func formUnion(_ other: TimeoutCause) { parts.formUnion(other.parts) }

@@ -27,6 +27,12 @@ import Testing
 
   // MARK: Reasons
 
+  @Test func `a tally gives its cause once the reruns have cleared the other fault`() throws {
+    let steps = try explain("replicated-kv", "1s crash n1; 1500ms slow n3 2; until 6s").steps
+    #expect(
+      steps.contains { $0.tally != nil && $0.text.hasSuffix("because n1 was down.") }, "\(steps.map(\.text))")
+  }
+
   @Test(arguments: [
     ("1s partition n1 | rest; 2s crash n3; 4500ms heal", false), ("1s crash n1", true),
     ("1s crash n2; 1s crash n3", false),
@@ -43,7 +49,7 @@ import Testing
       ("1s cut pool>shop", "Answers were lost"),
     ])
   func `lost answers are the reason only if requests get through`(fault: String, words: String) throws {
-    let reason = try #require(explain("shared-pool", "\(fault); until 2500ms").reason)
+    let reason = try #require(explain("shared-pool", "\(fault); until 2500ms").reasons.last)
     #expect(reason.text.hasPrefix(words), "\(reason.text)")
   }
 

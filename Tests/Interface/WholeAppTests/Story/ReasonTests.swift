@@ -49,11 +49,12 @@ import Testing
     for (text, row) in zip(texts, rows) { #expect(text.contains(": \(row.costs[0].count) requests")) }
   }
 
-  @Test(arguments: [("1s crash lyon; 1s crash milan", 2), ("1s crash lyon; 1s slow milan 2", 1)])
-  func `a fault that's enough by itself gets a line, and a harmless one doesn't`(faults: String, count: Int)
+  @Test(arguments: ["1s crash lyon; 1s crash milan", "1s crash lyon; 1s slow milan 2"])
+  func `a reason is told once, and has no figure if it's the only one`(faults: String)
     throws
   {
-    #expect(try explain("two-phase-commit", "\(faults); until 4s").reasons.count == count)
+    let reasons = try explain("two-phase-commit", "\(faults); until 4s").reasons
+    #expect(reasons.count == 1 && reasons.allSatisfy { $0.aside == nil }, "\(reasons.map(\.text))")
   }
 
   @Test func `a fault that another one masked gets no line`() throws {
@@ -62,15 +63,25 @@ import Testing
     #expect(explanation.reasons.map { $0.text.contains("m2") && !$0.text.contains("m3") } == [true])
   }
 
+  @Test func `a rerun's reason isn't given if the other fault kept it from happening`() throws {
+    let script = "1700ms crash playback; 3200ms restart playback; 3500ms partition gateway | rest; until 6s"
+    let explanation = try explain("api-gateway", script)
+    try #require(!explanation.reasons.isEmpty)
+    #expect(
+      explanation.reasons.allSatisfy { reason in
+        explanation.episode.lines.contains { $0.entry == reason.entry }
+      })
+  }
+
   @Test func `faults that only do harm together share a reason`() throws {
     let texts = try explain("replicated-kv", "1s crash n2; 1500ms crash n3; until 5s").reasons.map(\.text)
-    #expect(texts.count == 1 && texts[0].hasSuffix("(No fault alone did as much harm.)"), "\(texts)")
+    #expect(texts.count == 1 && texts[0].contains("n2 and n3 were down"), "\(texts)")
   }
 
   @Test(.long) func `harmless faults don't crowd out the one that mattered`() throws {
     let slow = [1, 3, 4, 5].map { "1s slow n\($0) 2" }.joined(separator: "; ")
     let texts = try explain("raft", "\(slow); 2s crash n2; until 4s").reasons.map(\.text)
-    #expect(texts.count == 1 && texts[0].contains("n2's crash"), "\(texts)")
+    #expect(texts.count == 1 && texts[0].contains("n2 was down"), "\(texts)")
   }
 
   @Test(.long) func `with many faults, it says that it didn't rerun each alone`() throws {

@@ -82,9 +82,9 @@ import Testing
     return try #require(told.explanation)
   }
 
-  @Test func `the reason is not a problem that was over before the harm`() throws {
+  @Test func `a later harm's reason is not a problem that was over before it`() throws {
     let script = "1s isolate n2; 1500ms heal; 2s crash n1; 5s restart n1; until 7s"
-    #expect(try explain("primary-backup", script).reason?.entry.conditionStart == .zero + .seconds(2))
+    #expect(try explain("primary-backup", script).reasons.last?.entry.conditionStart == .zero + .seconds(2))
   }
 
   @Test(arguments: ["", "7500ms crash n1; 8s restart n1; "])
