@@ -26,7 +26,7 @@ extension Shop: Narrated {
     let states: KeyValuePairs = [
       "no traffic": hasTraffic && hasNoUsers,
       "a cache outage": hasTraffic && run.cacheOutage != nil,
-      "orders pending for over \(abbreviated(OrderWaits.patience))": run.hasOverdueOrders,
+      "orders queued for over \(abbreviated(OrderWaits.patience))": run.hasOverdueOrders,
       "a stale price": run.staleCache != nil,
       "a forgotten refund": run.forgottenRefund != nil,
       "an order that no worker knew about": run.unpublishedOrder != nil,

@@ -128,16 +128,21 @@ package struct Explanation: Sendable {
   ///
   /// Among only a few lines, it's enough to point it out. A move or a decision stays in its place too, since
   /// the next steps follow from it.
-  package func account(of lines: [Story.Line]) -> (leadingReasons: [Story.Line], lines: [Story.Line]) {
-    let reasons: [Story.Line] = reasons
-    let missing: [Story.Line] = reasons.filter { reason in
-      !lines.contains { $0.entry.isSame(as: reason.entry) }
-    }
-    guard reasons.count == 1, missing.isEmpty, let reason = reasons.first else { return (missing, lines) }
+  package func account(of lines: [Story.Line]) -> (leadingReason: Story.Line?, lines: [Story.Line]) {
+    guard reasons.count == 1, let reason = reasons.first else { return (nil, withReasons(lines)) }
+    guard lines.contains(where: isReason) else { return (reason, lines) }
     let isStep = reason.entry.conditionStart == nil && reason.tally == nil
     let hasOwnHeadline = reason.kind == breach?.problem.worst.kind
-    if lines.count <= 6 || isStep || hasOwnHeadline { return ([], lines) }
-    return (reasons, lines.filter { !isReason($0) })
+    if lines.count <= 6 || isStep || hasOwnHeadline { return (nil, lines) }
+    return (reason, lines.filter { !isReason($0) })
+  }
+
+  /// Returns some lines, with any of the `reasons` that they lack, in order.
+  package func withReasons(_ lines: [Story.Line]) -> [Story.Line] {
+    reasons.reduce(into: lines) { all, reason in
+      guard !all.contains(where: { $0.entry.isSame(as: reason.entry) }) else { return }
+      all.insert(reason, at: all.count { $0.time <= reason.time })
+    }
   }
 
   /// The paragraphs that go under the what-ifs.

@@ -45,10 +45,12 @@ struct StoryReport {
     var output = explanation.breach.map { ["\($0.problem.label): \($0.problem.worst.text)"] } ?? []
     if !impact.isEmpty { output.append("Impact\(episode.isOver ? "" : " so far"): \(impact)") }
     let account = explanation.account(of: explanation.steps)
-    let label: String = account.leadingReasons.count == 1 ? "The main reason: " : "One reason: "
-    output += account.leadingReasons.map { label + StoryFeed.sentence(for: $0, in: play) }
+    if let reason = account.leadingReason {
+      output.append("The main reason: " + StoryFeed.sentence(for: reason, in: play))
+    }
+    let verdict: String = explanation.reasons.count == 1 ? " That's the main reason." : " That's one reason."
     let steps = account.lines.map { step in
-      let remark = explanation.isReason(step) ? " That's the main reason." : ""
+      let remark = explanation.isReason(step) ? verdict : ""
       return StoryFeed.sentence(for: step, in: play) + remark
     }
     output += Self.section("How", steps)

@@ -44,11 +44,7 @@ struct ExplanationLayout {
   private static func items(of explanation: Explanation, in context: ViewContext) -> [StoryItem] {
     guard let concerns = context.run.concerns else { return [] }
     let showsReason = showsReason(of: explanation, in: context)
-    var lines = explanation.steps
-    for reason in explanation.reasons
-    where showsReason && !lines.contains(where: { $0.entry.isSame(as: reason.entry) }) {
-      lines.insert(reason, at: lines.count { $0.time <= reason.time })
-    }
+    let lines: [Story.Line] = showsReason ? explanation.withReasons(explanation.steps) : explanation.steps
     return lines.map { line in
       var item = StoryItem(line, concerns: concerns)
       if showsReason, explanation.isReason(line) { item.text = "Why: \(line.text)" }

@@ -20,7 +20,7 @@ enum ByzantineDecision: Reportable {
     switch self {
     case .lie(let general, let isRandom):
       Telling(
-        "lied, telling \(general.lie)", repeated: isRandom ? "lied or stayed silent in {} battles" : nil)
+        "lied, telling \(general.lie)", repeated: isRandom ? "lied in {} battles" : nil)
     case .missOrder(let order):
       Telling(
         "got no order in time, so it relayed \(order?.rawValue ?? "nothing")",

@@ -214,7 +214,7 @@ extension FactoryFloor: Narrated {
     guard let cause = run.obstacle(to: frames) else { return nil }
     let unheardCount = sensors.count { !run.canSend("frame", from: $0.id, to: gateway.id) }
     let symptom = Symptom(
-      fact: "Each oven's only sensor sends each reading once, to the only gateway, and \(cause.clause).",
+      fact: "Every reading goes from its oven's only sensor to the only gateway, and \(cause.clause).",
       stage: unheardCount
     ).citing(cause)
     // A device that's merely slow still passes on every reading.

@@ -95,11 +95,7 @@ extension Forum: Narrated {
       remedy: Remedy(
         limit: "Any store that answers from the nearest copy serves stale data while that copy is behind.",
         lesson: "cap-theorem"),
-      report: { missingWrites(in: $0) ?? lag(in: $0) },
-      recovery: { run, length in
-        length > usualLag && run.system.interval < usualLag && !run.replicas.contains { run.isWiped($0.id) }
-          ? "The replicas had caught up, to within the usual lag." : nil
-      }
+      report: { missingWrites(in: $0) ?? lag(in: $0) }
     ).explaining("stale reads"),
     .condition(
       "writes are held back", .stuck, lasting: .milliseconds(500),
@@ -153,10 +149,10 @@ extension Forum: Narrated {
     guard let request = failovers.max(by: { $0.endTraceIndex ?? 0 < $1.endTraceIndex ?? 0 }),
       let home = run.roster.nearestNode(to: request.client)
     else { return nil }
-    let delay = inflected("a timeout", plural: "\(request.attempts - 1) tries", for: request.attempts - 1)
+    let delay = inflected("a timeout", plural: "\(request.attempts - 1) timeouts", for: request.attempts - 1)
     return Symptom(
-      "\(run.name(request.client)) had tried the nearest replica, \(run.name(home)), and only failed over "
-        + "to \(run.name(request.node)) after \(delay).",
+      "\(run.name(request.client)) had tried the nearest replica, \(run.name(home)), first, and only got "
+        + "through to \(run.name(request.node)) after \(delay).",
       witness: .request(run.hasJustEnded(request) ? request : nil),
       about: [request.client, request.node], stage: Set(failovers.map(\.client)).count)
   }

@@ -89,7 +89,7 @@ extension SocialGraph: Narrated {
   @Sendable private static func latePushes(in run: Simulation<Self>) -> Symptom? {
     let targets = run.laggingServers
     guard !targets.isEmpty, run.system.retriesPushes else { return nil }
-    let rule = "A sender resends each one until it's acknowledged."
+    let rule = "A sender retries until it gets an acknowledgment, or loses the post."
     let now = "Some posts pushed to \(run.names(targets)) are still unacknowledged."
     return Symptom("Pushed posts were lost on the way. \(rule)", now: now, witness: .lost("push"))
       .otherwise(

@@ -152,10 +152,10 @@ struct ReasonFinder {
     culprits(of: breach, upTo: line.time).map { line.adding($0.text) } ?? line
   }
 
-  /// Says which moves are behind a breach, if the reruns found a few.
+  /// Says which moves a breach can't do without, if the reruns found a few.
   private func culprits(of breach: BreachExplanation, upTo time: Instant? = nil) -> Story.Line? {
     let violation = breach.problem.first
-    let moves = (breach.moves?.relevant ?? []).filter {
+    let moves = (breach.moves?.necessary ?? []).filter {
       $0.command.kind != .request && $0.start <= time ?? violation.time
     }
     guard (1...Self.maxCulprits).contains(moves.count) else { return nil }
@@ -168,7 +168,9 @@ struct ReasonFinder {
 
   private func candidates(explaining indicator: Int) -> [Candidate] {
     let label: String = episode.impact.indicators[indicator].label
-    return candidates.filter { $0.concern.explained.contains(label) && !isCleared($0) }
+    let all: [Candidate] = candidates.filter { $0.concern.explained.contains(label) && !isCleared($0) }
+    let sound: [Candidate] = all.filter { cleared.isDisjoint(with: $0.entry.citations.map(\.move)) }
+    return sound.isEmpty ? all : sound
   }
 
   /// Returns the first condition behind a harm that other runs didn't report.

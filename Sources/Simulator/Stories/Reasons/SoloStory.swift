@@ -38,7 +38,7 @@ struct SoloStory: Equatable, Sendable {
 }
 
 extension WhatIf {
-  /// Returns its reason for a harm as the actual story has it, or nil if another fault kept that from happening.
+  /// Returns its reason for a harm as the actual story has it, or nil if another fault prevented that.
   func account(of harm: Int, beside actual: WhatIf, in episode: Story.Episode) -> SoloStory.Account? {
     guard let account = solo?.accounts[harm], let start = soloStart,
       let line = episode.lines.first(where: {

@@ -80,7 +80,8 @@ package enum StoryText {
     let steps: [(label: String, text: String)] = (account?.lines ?? passage.lines).map { line in
       (storyTimeText(line.time), explanation?.isReason(line) == true ? "Why: \(line.text)" : line.text)
     }
-    return (account?.leadingReasons ?? []).map { ("Why", "At \(storyTimeText($0.time)): \($0.text)") } + steps
+    guard let reason = account?.leadingReason else { return steps }
+    return [("Why", "At \(storyTimeText(reason.time)): \(reason.text)")] + steps
   }
 
   private static func table(_ rows: [(label: String, text: String)], width: Int) -> [String] {

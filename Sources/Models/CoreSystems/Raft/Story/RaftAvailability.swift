@@ -96,7 +96,8 @@ extension RaftConcerns {
 
   private static var clientRetries: Remedy {
     Remedy(
-      limit: "Real clients also time out and try other servers, until they get through to the leader.",
+      limit:
+        "Nothing is served until a client gets through to the leader, directly or by way of another server.",
       lesson: "raft-log-replication")
   }
 
