@@ -100,10 +100,15 @@ struct SweepCommand: ParsableCommand {
     let hunt: String =
       (["netsplit hunt", sweep.original.scenario.system.name]
       + sweep.changedSettings.map { "--set \($0.name)=\($0.value)" }).joined(separator: " ")
+    // Neither a hunt's options nor `--set` can stand in for a scenario's moves.
+    let caveat: String = sweep.networkPhrases.isEmpty ? "" : ", which has the usual network,"
+    let moves: [Timed<Command>] = sweep.original.scenario.script.filter { $0.position != .start }
     return switch step {
-    case .compare: "Run `\(hunt) --vary \(sweep.variable.name)`"
-    case .hunt: "Run `\(hunt)`"
-    case .moreLoad(.traffic, _): "Pass `--vary traffic`"
+    case .compare: "Run `\(hunt) --vary \(sweep.variable.name)`\(caveat)"
+    case .hunt: "Run `\(hunt)`\(caveat)"
+    case .moreLoad(let load, _)
+    where load == .traffic || moves.contains { $0.content.settingName == load.name }:
+      "Pass `--vary \(load.name)` instead"
     case .moreLoad(let load, let value): "Pass `--set \(load.name)=\(value)`"
     case .measure(let index): "Pass `--measure \(sweep.measures[index].id)`"
     }

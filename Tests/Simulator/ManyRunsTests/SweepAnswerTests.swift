@@ -44,6 +44,8 @@ extension Sweep {
     #expect(try sweep.sentences(on: "read_latency") == "The median is 42 ms at every point.")
     #expect(try sweep.steps(on: "read_latency") == [.measure(sweep.measure(named: "write_latency"))])
     #expect(try sweep.sentences(on: "write_latency").isEmpty)
+    #expect(try sweep.sentences(on: "lost_writes").hasSuffix("but you haven't caused a fault."))
+    #expect(try sweep.steps(on: "lost_writes") == [.compare])
   }
 
   @Test(arguments: [("raft", "lease", "50ms,100ms,200ms"), ("rpc", "key_ttl", "1s,1d")])
@@ -77,6 +79,12 @@ extension Sweep {
     #expect(try heavy.sentences(on: "throughput").isEmpty)
   }
 
+  @Test func `working off a backlog isn't keeping up with the offered load`() throws {
+    let run = try busyRun("web-tiers", ["set rate 200", "set web 2", "at 1s set rate 20"])
+    let sweep = try Sweep(run, "queue_cap", "200", until: 4).finished()
+    #expect(try sweep.medians("throughput")[0] > 40 && sweep.sentences(on: "throughput").isEmpty)
+  }
+
   @Test func `lucky seeds say that they didn't move the fault, and an unlucky one opens on its loss`() throws
   {
     let lucky = try Sweep(try failover(at: "3s"), "seed", "1...3").finished()
@@ -85,6 +93,8 @@ extension Sweep {
     #expect(try lucky.steps(on: "lost_writes") == [.hunt])
     let unlucky = try Sweep(try failover(at: "3010ms"), "seed", "1...3").finished()
     #expect(try unlucky.medians("lost_writes").allSatisfy { $0 > 0 } && unlucky.shownID == "lost_writes")
+    #expect(try lucky.sentences(on: "lost_writes").contains("lucky"))
+    #expect(try !unlucky.sentences(on: "lost_writes").contains("lucky"))
     #expect(unlucky.rows(for: 0).allSatisfy { $0.note == "had lost writes" && $0.isHarmed })
   }
 

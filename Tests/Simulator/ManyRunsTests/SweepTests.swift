@@ -116,7 +116,9 @@ extension Sweep {
     ("cdn", "set workload off", "worst_wait", false),
     ("consistent-hashing", "set workload off", "lost", false),
     ("gfs", "set workload off; at 1s crash n1", "lost", true),
-    ("swim", "", "undetected", false), ("voting", "", "winner_out", false),
+    ("quorum-kv", "set workload off; at 1s op n1 read k", "lost_writes", false),
+    ("quorum-kv", "", "lost_writes", true), ("swim", "", "undetected", false),
+    ("voting", "", "winner_out", false),
     ("failure-detector", "", "undetected", false), ("mvcc", "", "rolled_back", false),
     ("lease-lock", "at 1s crash worker1", "abandoned", true),
   ])

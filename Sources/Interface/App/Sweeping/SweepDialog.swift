@@ -42,7 +42,7 @@ struct SweepDialog: Dialog {
     let advice =
       [
         "Type sweep watch and a point's number to open its median run.",
-        "To save the curve, type sweep export svg, or sweep export csv.",
+        "To save the curve, type sweep export and a format, such as svg or csv.",
         "For other values, type sweep \(sweep.variable.name) and a list or a range, such as 1...8.",
       ] + (others.isEmpty ? [] : ["Type sweep measure and a name to see \(alternatives(others))."])
     let paragraphs: [String] = sweep.paragraphs(for: measure) { step in
@@ -95,14 +95,17 @@ struct SweepDialog: Dialog {
       runOffset = 0
       chosenMeasure = sweep.availableMeasures.cycle(from: measure, by: key == .tab ? 1 : -1) ?? measure
     case .character("e"): values = TextField(typedValues)
-    case .character("a"): return [.open(DrawCurveCommand.picker(for: sweep.original, measure: chosenMeasure))]
+    case .character("a"):
+      return [.open(DrawCurveCommand.picker(for: sweep.original, measure: chosenMeasure, isFirst: false))]
     case .character("X"):
       return [.open(DrawCurveCommand.exportPicker(without: context.shownRun?.course.unavailableWords ?? []))]
     case .escape where isWorking: stop()
     case .escape, .character("q"): return [.close]
     default:
-      let offers = sweep.findings(on: measure).compactMap(\.step).compactMap(offer)
-      if let offer = offers.first(where: { key == .character($0.key) }) { return [.run(offer.command)] }
+      let steps: [SweepFinding.Step] = sweep.findings(on: measure).compactMap(\.step)
+      if let offer = steps.compactMap(offer).first(where: { key == .character($0.key) }) {
+        return [.run(offer.command)]
+      }
       guard !move(by: key, on: context.size) else { break }
       let advice: String = KeyAdvice.text(forScrolling: key, offering: footer(in: context))
       return [.show(.message(StatusText([.left, .right].contains(key) ? KeyAdvice.atEdge : advice)))]
@@ -186,7 +189,7 @@ struct SweepDialog: Dialog {
       return [text]
     }
     return [
-      "\(text) \(runOffset == 0 ? "That's the median; ← → for other runs." : "← → for other runs.")"
+      "\(text) \(runOffset == 0 ? "That's the middle run; ← → for others." : "← → for other runs.")"
     ]
   }
 

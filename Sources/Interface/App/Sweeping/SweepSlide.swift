@@ -30,7 +30,8 @@ extension Sweep {
     chart.levels = measure.unit == .flag ? ["no", "yes"] : []
     if seedCount > 1 {
       let range: String? = amounts.contains { $0.min() != $0.max() } ? "Lowest to highest" : nil
-      chart.legend = (wasStopped ? "Median" : "Median of \(seedCount) seeds", range)
+      let isWhole: Bool = spreads.allSatisfy { $0?.runs.count ?? seedCount == seedCount }
+      chart.legend = (isWhole ? "Median of \(seedCount) seeds" : "Median", range)
     }
     chart.footnote = (legend(for: index) + breaches).joined(separator: " ")
     return chart.svg(isLight: isLight)

@@ -92,7 +92,7 @@ struct ChartPen {
 
   /// Fills a polygon. Without a color, it's a pale band, whose outline shows even if it has no width.
   mutating func shade(_ places: [Place], color: String? = nil) {
-    let pale: String = " stroke=\"\(accent)\" stroke-width=\"2\" opacity=\"0.28\""
+    let pale: String = " stroke=\"\(accent)\" stroke-width=\"2\" opacity=\"0.34\""
     elements.append(
       "<polygon points=\"\(Self.text(places))\" fill=\"\(color ?? accent)\"\(color == nil ? pale : "")/>")
   }

@@ -74,7 +74,7 @@ package struct SlideChart {
     let line: String = conditions.joined(separator: "  ·  ").capitalizedFirst
     pen.write(line, at: (Self.margin, 92), size: 22, fitting: room, anchor: .start, color: pen.muted)
     let footing: Double = (footnote.isEmpty ? 0 : 28) + Double(rows.count) * Self.rowHeight
-    let bottom: Double = Self.size.height - 98 - footing
+    let bottom: Double = Self.size.height - 106 - footing
     let heights: [Double] = points.flatMap { [$0.median, $0.range?.lowerBound, $0.range?.upperBound] }
       .compactMap(\.self)
     let scale: ChartScale = ChartScale(
@@ -187,9 +187,8 @@ package struct SlideChart {
   private func drawRows(from top: Double, xs: [Double], with pen: inout ChartPen) {
     for (number, row) in rows.enumerated() {
       let y: Double = top + Double(number) * Self.rowHeight
-      if !row.alarms.isEmpty { pen.mark((Self.margin - 4, y - 7), radius: 6, isAlarm: true) }
       pen.write(
-        row.heading, at: (Self.margin + 10, y), size: 19, fitting: 140, anchor: .start,
+        row.heading, at: (Self.margin, y), size: 19, fitting: 140, anchor: .start,
         color: row.alarms.isEmpty ? pen.muted : pen.alarm)
       for index in ChartPen.legible(row.cells, at: xs, size: 20) {
         let color: String = row.alarms.contains(index) ? pen.alarm : pen.muted
@@ -212,8 +211,17 @@ package struct SlideChart {
     if let reference {
       add(reference.label) { $0.stroke([($1, y), ($1 + 28, y)], color: $0.muted, width: 2, isDashed: true) }
     }
-    guard let legend else { return }
     let isLine: Bool = isLine
+    if points.indices.contains(where: isAlarm) {
+      add("Had failures") { pen, x in
+        if isLine {
+          pen.mark((x + 18, y), radius: 7, isAlarm: true)
+        } else {
+          pen.shade(box(at: x), color: pen.alarm)
+        }
+      }
+    }
+    guard let legend else { return }
     if let range = legend.range {
       add(range) { pen, x in
         if isLine { pen.shade(box(at: x)) } else { pen.whisker(x: x + 18, from: y - 9, to: y + 9, cap: 6) }

@@ -138,9 +138,17 @@ package struct Measure: Equatable, Sendable {
     let prefix: String = others.contains { $0.id == harm.measureID } ? "all_" : ""
     let summary: String =
       harm == .lost
-      ? "It counts the acknowledged writes that went missing, over the whole run."
+      ? "It counts acknowledged writes that went missing, but may miss one that was soon overwritten."
       : "It counts the reads that missed an acknowledged write, over the whole run."
     self.init(prefix + harm.measureID, .count, .harm(harm), summary)
+  }
+
+  func sentence(about reading: Reading) -> String {
+    guard let amount = reading.amount else { return "There was nothing to measure." }
+    guard unit == .flag, let harm else {
+      return "\"\(label.capitalizedFirst)\" came to \(text(of: reading))."
+    }
+    return "It had \(amount == 0 ? "no " : "")\(harm.plural)."
   }
 
   package func text(of reading: Reading) -> String {

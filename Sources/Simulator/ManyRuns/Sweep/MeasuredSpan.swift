@@ -52,7 +52,7 @@ struct MeasuredSpan {
     case .indicator(let index, let schema): supportsZero(ofIndicator: index, schema)
     case .metric(let name): supportsZero(ofMetric: name, in: measure.unit)
     case .harm(.stale): world.history.contains { $0.effect == .read && $0.isAcknowledged }
-    case .harm: hasEverServed && !isSilenced
+    case .harm: !isSilenced && hasChangedAnything
     default: true
     }
   }
@@ -88,6 +88,12 @@ struct MeasuredSpan {
     case .kind(let word): successes.contains { $0.kind == word }
     case .crashes: faults.contains { $0.kind == .crash }
     }
+  }
+
+  /// A system's own simulated users aren't in the history, so any of their requests may have been a write.
+  private var hasChangedAnything: Bool {
+    hasEverServed && (world as? any MessageSource)?.tagsCalls == true
+      || world.history.contains { $0.isAcknowledged && $0.effect != .read }
   }
 
   private var didItsWork: Bool {

@@ -14,6 +14,8 @@ package struct RequestTally {
   let hangingCount: Int
   /// How many there were, including those that are still waiting.
   let count: Int
+  /// How many of those began before the span.
+  let earlierCount: Int
 
   package init(of world: any World, since start: Instant) {
     let requests = Self.requests(in: world).filter { $0.end.map { $0 >= start } ?? true }
@@ -24,6 +26,7 @@ package struct RequestTally {
     hangingCount = requests.count { $0.end == nil && world.now - $0.start > patience }
     failedCount = hangingCount + requests.count { $0.end != nil && !$0.isServed }
     count = requests.count
+    earlierCount = requests.count { $0.start < start }
   }
 
   package var servedCount: Int { latencies.count }

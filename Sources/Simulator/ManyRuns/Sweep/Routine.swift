@@ -151,6 +151,13 @@ extension Roster {
       || command.kind == .set && command != .workload(isOn: true) && command != .workload(isOn: false)
   }
 
+  /// Returns the faults in order, without the links and the clocks that a run is set up with.
+  func faults(among moves: [Timed<Command>]) -> [Timed<Command>] {
+    sortedByPosition(moves).filter {
+      isFault($0.content) && !($0.position == .start && [.link, .clock].contains($0.content.kind))
+    }
+  }
+
   func isFault(_ command: Command) -> Bool {
     if case .fault = command { !isSetting(command) && !command.kind.isRepair } else { false }
   }

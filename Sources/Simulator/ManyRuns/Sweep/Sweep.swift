@@ -166,7 +166,7 @@ package struct Sweep: Sendable {
   package mutating func stop() { if !isFinished { wasStopped = true } }
 
   private mutating func prepare() {
-    var shared = variable == .scenario ? nil : Routine(original)
+    var shared: Routine? = variable == .scenario ? nil : Routine(original)
     if let raisedLoad, let load = SweepVariable.load(in: original.scenario) {
       shared = shared?.varying(load, to: raisedLoad)
     }

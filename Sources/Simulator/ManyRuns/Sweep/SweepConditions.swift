@@ -56,18 +56,10 @@ extension Sweep {
     return [load].compactMap(\.self) + faultPhrases + settings + networkPhrases + [time]
   }
 
-  /// The faults in every run, in order, without the slow links or wrong clocks that the system opens with.
-  var ownFaults: [Timed<Command>] {
-    let usual: [Timed<Command>] = Scenario(playground: original.scenario.system, seed: 1).script
-    return sortedByPosition(original.allMoves).filter {
-      original.scenario.roster.isFault($0.content) && !usual.contains($0)
-    }
-  }
-
   /// A fault may hit another node in each run, so this names only its kind.
   private var faultPhrases: [String] {
     guard variable != .scenario else { return [] }
-    let faults: [Timed<Command>] = ownFaults.filter { variable != .skew || $0.content.clockJump == nil }
+    let faults: [Timed<Command>] = self.faults.filter { variable != .skew || $0.content.clockJump == nil }
     guard let first = faults.first else { return [] }
     let time: String = abbreviated(first.position.instant - .zero)
     return [
@@ -76,7 +68,8 @@ extension Sweep {
     ]
   }
 
-  private var networkPhrases: [String] {
+  /// The settings of the network that aren't the usual ones.
+  package var networkPhrases: [String] {
     guard variable != .scenario else { return [] }
     let world: any World = original.worldWithLastSettings
     let network: NetworkState = NetworkState(of: world)

@@ -61,20 +61,20 @@ extension Sweep {
   }
 
   private var hasBothLatencies: Bool {
-    [true, false].allSatisfy { areReads in
+    let runs: [SweepRun] = measuredRuns
+    return [true, false].allSatisfy { areReads in
       guard let index = measures.firstIndex(where: { $0.source == .latency(ofReads: areReads) }) else {
         return false
       }
-      return points.contains { $0.runs.contains { $0.gap == nil && $0.readings[index].amount != nil } }
+      return runs.contains { $0.readings[index].amount != nil }
     }
   }
 
   /// The index of the measure that goes beside any other, if there are requests to fail.
   package var failureMeasure: Int? { availableMeasures.first { measures[$0].source == .failureRate } }
 
-  var hasFaults: Bool {
-    original.allMoves.contains { $0.position != .start && original.scenario.roster.isFault($0.content) }
-  }
+  var faults: [Timed<Command>] { original.scenario.roster.faults(among: original.allMoves) }
+  var hasFaults: Bool { !faults.isEmpty }
 
   /// Finds a measure by its name, or by how the name begins.
   package func measure(named name: String) throws(SweepError) -> Int {
@@ -130,9 +130,12 @@ extension Sweep {
 
   /// The available measures, starting with what the system says that its users get after a fault.
   var rankedMeasures: [Int] {
-    // A median of reads and writes together is only the latency of whichever there are more of.
-    let hidesPooled: Bool = hasBothLatencies
-    let available: [Int] = availableMeasures.filter { !hidesPooled || measures[$0].source != .medianLatency }
+    // A median of reads and writes together is only the latency of whichever there are more of. A median of
+    // zero only says that most requests never crossed the network.
+    let available: [Int] = availableMeasures.filter { index in
+      measures[index].source != .medianLatency
+        || !hasBothLatencies && !measuredRuns.contains { $0.readings[index].amount == 0 }
+    }
     return (available.filter(showsDamage) + available).uniqued()
   }
 

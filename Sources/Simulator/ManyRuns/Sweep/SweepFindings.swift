@@ -43,8 +43,10 @@ extension Sweep {
     }
   }
 
-  private var stepUnderFaults: SweepFinding.Step {
-    HuntComparison.variables(in: original.scenario).contains(variable) ? .compare : .hunt
+  /// Scenarios differ in their moves, which a hunt would leave out.
+  private var stepUnderFaults: SweepFinding.Step? {
+    guard variable != .scenario else { return nil }
+    return HuntComparison.variables(in: original.scenario).contains(variable) ? .compare : .hunt
   }
 
   private var hasIdenticalPoints: Bool {
@@ -71,11 +73,14 @@ extension Sweep {
 
   private var limitOfSeeds: SweepFinding {
     let limit: String =
-      ownFaults.first.map {
-        "A seed doesn't change the timing of your moves. Every run has its first fault at "
-          + abbreviated($0.position.instant - .zero)
+      faults.first.map { fault in
+        let time: Duration = fault.position.instant - .zero
+        return "A seed doesn't change the timing of your moves. Every run has its first fault at "
+          + (time == .zero ? "the start" : abbreviated(time))
       } ?? "A seed doesn't make any moves for you"
-    return SweepFinding(sentence: "\(limit), so lucky seeds don't show that it's safe.", step: .hunt)
+    let warning: String =
+      measuredRuns.contains(where: \.isHarmed) ? "" : ", so lucky seeds don't show that it's safe"
+    return SweepFinding(sentence: "\(limit)\(warning).", step: .hunt)
   }
 
   // MARK: Flat curves
@@ -85,14 +90,23 @@ extension Sweep {
     let amounts: [Double] = medians.compactMap(\.amount)
     guard points.count > 1, amounts.count == points.count, let high = amounts.max(), let low = amounts.min()
     else { return nil }
+    let text: String = measures[measure].text(of: medians.max() ?? medians[0])
+    let constant: String =
+      "The median is \(measures[measure].unit == .flag ? "\"\(text)\"" : text) at every point"
+    if high == 0, low == 0, !hasFaults, variable != .scenario,
+      measures[measure].harm != nil || measures[measure].isIndicator
+    {
+      return SweepFinding(sentence: "\(constant), but you haven't caused a fault.", step: stepUnderFaults)
+    }
     let sentence: String
     if high == low {
-      let text: String = measures[measure].text(of: medians.max() ?? medians[0])
-      sentence = "The median is \(measures[measure].unit == .flag ? "the same" : text) at every point."
+      sentence = constant + "."
     } else if high - low <= Self.flatness * max(abs(high), abs(low)) {
       sentence = "The medians are all within \(Percentage(fraction: Self.flatness)) of the highest."
     } else if !hasSeparateEnds(measure) {
       sentence = "The ranges of the highest and the lowest point overlap, so the difference may be luck."
+    } else if !isClear(measure) {
+      sentence = "The medians differ by too little to matter."
     } else {
       return nil
     }

@@ -24,9 +24,13 @@ package struct SweepRun: Sendable {
   private(set) var hasHangingRequests: Bool = false
   /// How many requests there were each second, served or not.
   private(set) var offeredRate: Double = 0
-  /// Whether none of them failed, and hardly any were left.
+  /// Nil if there were none to serve.
+  private(set) var servedCount: Int?
+  /// Whether none of them failed, and hardly any were waiting at either end of what's measured.
   private(set) var keepsUp: Bool = false
   private(set) var eventCount: Int = 0
+
+  var isHarmed: Bool { brokenGuarantee != nil || !harms.isEmpty }
 
   /// What all the runs of a sweep have in common.
   struct Setup: Sendable {
@@ -85,7 +89,7 @@ package struct SweepRun: Sendable {
     let messageCount = world.messageCount - (span.lowerBound > .zero ? earlier.world.messageCount : 0)
     let measured: MeasuredSpan = MeasuredSpan(
       world: world, span: span, messageCount: messageCount,
-      faults: performance.moves.map(\.content).filter(world.roster.isFault))
+      faults: world.roster.faults(among: performance.scripted.script).map(\.content))
     read(setup.measures, in: measured, costs: meter.costs(over: span), harms: harms)
     let broken: [String] = RunVerdict(of: world, requiresProgress: false).violations.map(\.guarantee)
     let covered: [String] = self.harms.compactMap(setup.judge.promise)
@@ -98,7 +102,10 @@ package struct SweepRun: Sendable {
     if tally.waitingCount >= 10 { backlog = Double(tally.waitingCount) / Double(tally.count) }
     hasHangingRequests = tally.hangingCount > 0
     offeredRate = Double(tally.count) / seconds
-    keepsUp = tally.servedCount > 0 && tally.failedCount == 0 && tally.waitingCount <= 1 + tally.count / 20
+    servedCount = tally.count == 0 ? nil : tally.servedCount
+    keepsUp =
+      tally.servedCount > 0 && tally.failedCount == 0
+      && max(tally.waitingCount, tally.earlierCount) <= 1 + tally.count / 20
     func ratio(_ part: Int, _ whole: Int) -> Reading {
       Reading(amount: whole == 0 ? nil : Double(part) / Double(whole))
     }

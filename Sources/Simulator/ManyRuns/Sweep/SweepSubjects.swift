@@ -16,7 +16,9 @@ extension SweepVariable {
   ///
   /// Many settings only matter after some fault, so the first subject is one that's seen to matter to this
   /// very run, if there is one.
-  package static func offered(for run: Run) -> [SweepVariable] {
+  ///
+  /// - Parameter tries: False to skip those trials, for someone who has already seen a curve.
+  package static func offered(for run: Run, tries: Bool = true) -> [SweepVariable] {
     let all: [SweepVariable] = all(in: run.scenario)
     let world: any World = run.worldWithLastSettings
     let changed: [SweepVariable] = run.commands.reversed().compactMap { move in
@@ -26,7 +28,8 @@ extension SweepVariable {
     let candidates: [SweepVariable] =
       subjects.prefix(maxTriedSettings)
       + [load(in: run.scenario), .network(.loss), .network(.jitter)].compactMap(\.self)
-    let first: SweepVariable? = changed.isEmpty ? firstToMatter(among: candidates, to: run, in: world) : nil
+    let first: SweepVariable? =
+      tries && changed.isEmpty ? firstToMatter(among: candidates, to: run, in: world) : nil
     let leading: [SweepVariable] = distinct((first.map { [$0] } ?? []) + subjects)
     return distinct(changed + leading.prefix(leadingCount) + all)
   }

@@ -34,6 +34,7 @@ package struct SweepTrouble: Sendable {
 
 extension Sweep {
   private static let notableBacklog: Double = 0.05
+  private static let fewRequests: Int = 15
 
   /// Returns the words that start a sentence about a step, such as `Press S`, or nil if it can't be taken.
   package typealias Instruction = (SweepFinding.Step) -> String?
@@ -65,7 +66,7 @@ extension Sweep {
         note: spread == nil
           ? point.runs.compactMap(\.gap).first ?? ""
           : troubles(at: point).map(\.phrase).joined(separator: ", "),
-        isHarmed: spread != nil && point.runs.contains { $0.brokenGuarantee != nil || !$0.harms.isEmpty })
+        isHarmed: spread != nil && point.runs.contains(where: \.isHarmed))
     }
   }
 
@@ -86,8 +87,11 @@ extension Sweep {
     // A growing queue fails nobody until it's full, so the failures alone would flatter an overloaded system.
     let backlog: Double = runs.map(\.backlog).sorted().dropFirst(runs.count / 2).first ?? 0
     let share: String = Percentage(fraction: backlog).description
+    // If they all did, the failure rate says so.
+    let idleCount: Int = runs.count { $0.servedCount == 0 }
     let others: [SweepTrouble?] = [
       trouble("broke a rule", "broke \(rule)", in: rules.count),
+      trouble("none served", "served nothing", in: idleCount < runs.count ? idleCount : 0, isHarm: false),
       trouble("skipped", "skipped", in: runs.count { $0.gap != nil }, isHarm: false),
       backlog < Self.notableBacklog
         ? nil : SweepTrouble(heading: "still waiting", amount: share, phrase: "\(share) waiting"),
@@ -99,7 +103,7 @@ extension Sweep {
   package func description(of run: SweepRun, by measure: Int) -> String {
     if let gap = run.gap { return "Seed \(run.seed) is left out. \(gap)" }
     let reading = run.readings[measure]
-    let figure = reading.sentence ?? "\(measures[measure].label) \(measures[measure].text(of: reading))."
+    let figure = reading.sentence ?? measures[measure].sentence(about: reading)
     let breach = run.brokenGuarantee.map { " It broke the guarantee that \($0)." } ?? ""
     let others: [String] = run.harms.filter { $0 != measures[measure].harm }.map(\.plural)
     return "Seed \(run.seed): \(figure)\(others.isEmpty ? "" : " It had \(listed(others)).")\(breach)"
@@ -138,8 +142,11 @@ extension Sweep {
 
   /// What it takes to read the curve fairly, and then how it was made.
   package func remarks(on measure: Int) -> [String] {
+    let mostServed: Int = measuredRuns.compactMap(\.servedCount).max() ?? .max
     let meaning: [String?] = [
       measures[measure].summary.isEmpty ? nil : measures[measure].summary,
+      measures[measure].source == .medianLatency && mostServed < Self.fewRequests
+        ? "No run served more than \(counted(mostServed, "request")), so it's rough." : nil,
       points.contains { $0.runs.contains(where: \.hasHangingRequests) } && measure != failureMeasure
         ? "The failure rate includes requests that were left hanging." : nil,
       rows(for: measure).contains { $0.note.hasSuffix("waiting") }
@@ -195,7 +202,7 @@ extension Sweep {
       moves.isEmpty
         ? nil : "Each run repeats the same \(moves.count == 1 ? "move" : "\(moves.count) moves").",
       lateCount == 0 ? nil : "The runs end too soon for \(counted(lateCount, "later move")).",
-      roles, skewSentence, raisedLoad.map { "The load is raised to \($0) a second." },
+      roles, skewSentence, raisedLoad.map { "For this sweep only, the load is raised to \($0) a second." },
       span.lowerBound == .zero ? "Each run lasts \(end)." : "It's measured from \(start) to \(end).",
       original.stopsTraffic ? "The background traffic is off for some of that time." : nil, sampling,
     ] + network

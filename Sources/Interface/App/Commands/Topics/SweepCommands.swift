@@ -98,14 +98,15 @@ enum DrawCurveCommand: NamedCommand {
   }
 
   /// Returns the list of what can be varied.
-  static func picker(for run: Run, measure: Int? = nil) -> Picker {
+  static func picker(for run: Run, measure: Int? = nil, isFirst: Bool = true) -> Picker {
     Picker(
       title: "Vary what?",
-      rows: SweepVariable.offered(for: run).map {
+      rows: SweepVariable.offered(for: run, tries: isFirst).map {
         Picker.Row(
           title: $0.label, detail: $0.summary,
-          command: StartSweepCommand(run: run, name: $0.name, values: "", measure: measure))
-      }, hint: "Each run repeats your moves.")
+          command: StartSweepCommand(run: run, name: $0.name, values: "", measure: measure),
+          summary: "\($0.summary)\($0 == .seed ? "" : ".") Each run repeats your moves.")
+      })
   }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
@@ -171,7 +172,7 @@ struct StartSweepCommand: UserCommand {
   func run(in play: inout PlayScreen) -> CommandOutcome? {
     let world = run.scenario == play.session.scenario ? play.session.worldAtEnd : run.scenario.initialWorld
     do {
-      var sweep = try Sweep(run, at: world, varying: name, over: values)
+      var sweep: Sweep = try Sweep(run, at: world, varying: name, over: values)
       sweep.raisedLoad = load
       let own = sweep.points.firstIndex { $0.value == sweep.variable.value(in: world, of: run.scenario) }
       let offersHunt: Bool = FindBreakCommand.refusal(in: play) == nil
