@@ -58,9 +58,10 @@ extension Sweep {
   }
 
   @Test func `a setting that's in use isn't said to change nothing`() throws {
-    let run = try busyRun("raft", ["set reads lease"])
+    let run = try busyRun("raft", ["set reads lease", "at 1s op west read cart"])
     let sweep = try Sweep(run, "lease", "10ms,100ms", until: 3).finished()
     #expect(try !sweep.sentences(on: "throughput").contains("exactly the same"))
+    #expect(sweep.shownID == "read_latency")
   }
 
   @Test func `the offered load is no ceiling, and more load finds the real one`() throws {
@@ -119,6 +120,17 @@ extension Sweep {
     #expect(sweep.isClear(sweep.shownMeasure))
   }
 
+  @Test func `a write that a wipe lost still counts once it has been overwritten`() throws {
+    let wipes = ["n1", "n2", "n3", "far"].flatMap {
+      ["at 1100ms crash \($0) wipe", "at 1110ms restart \($0)"]
+    }
+    let sweep = try Sweep(try busyRun("quorum-kv", wipes), "seed", "1", until: 5).finished()
+    let (scenario, span) = try sweep.scenario(ofPoint: 0, seed: 1)
+    var driver = WorldDriver(scenario)
+    driver.run([], to: Position(span.upperBound))
+    #expect(try driver.world.lostWrites.isEmpty && sweep.medians("lost_writes") == [4])
+  }
+
   @Test func `a skew that someone made is the one that's varied`() throws {
     let sweep = try Sweep(try busyRun("lww-register", ["at 2s clock B -1s"]), "skew", "0,3s", until: 4)
       .finished()
@@ -128,8 +140,7 @@ extension Sweep {
   }
 
   @Test func `a harm that a system only detects is a yes or a no`() throws {
-    let lossy = ["link all 10ms loss 40%"]
-    let sweep = try Sweep(try busyRun("rpc", lossy + ["link user server loss 40%"]), "dedupe", "").finished()
+    let sweep = try Sweep(try busyRun("rpc", ["link server>user loss 40%"]), "dedupe", "").finished()
     let (counts, flags) = (try sweep.medians("duplicates"), try sweep.medians("any_duplicates"))
     #expect(flags == counts.map { min($0, 1) } && Set(flags) == [0, 1])
     // The system's own count says more, so it's the one that's shown.

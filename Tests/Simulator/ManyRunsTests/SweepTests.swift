@@ -115,12 +115,12 @@ extension Sweep {
     ("web-tiers", "", "stalled", true), ("cdn", "set workload off", "hit_ratio", false),
     ("cdn", "set workload off", "worst_wait", false),
     ("consistent-hashing", "set workload off", "lost", false),
-    ("gfs", "set workload off; at 1s crash n1", "lost", true),
+    ("gfs", "set workload off; at 1s crash s1", "lost", true),
     ("quorum-kv", "set workload off; at 1s op n1 read k", "lost_writes", false),
     ("quorum-kv", "", "lost_writes", true), ("swim", "", "undetected", false),
     ("voting", "", "winner_out", false),
     ("failure-detector", "", "undetected", false), ("mvcc", "", "rolled_back", false),
-    ("lease-lock", "at 1s crash worker1", "abandoned", true),
+    ("lease-lock", "at 1s crash worker2", "abandoned", true),
   ])
   func `a zero takes something to measure`(
     _ system: String, _ lines: String, _ name: String, _ isMeasured: Bool

@@ -14,6 +14,8 @@ struct SweepChart {
   private static let gap: Int = 2
   private static let maxLabelWidth: Int = 24
   private static let minBarWidth: Int = 10
+  /// Enough for any note but one that quotes a guarantee, or lists several problems.
+  private static let minNoteWidth: Int = 17
   /// The margin, with room for the cursor.
   private static let indent: Int = 3
 
@@ -34,7 +36,8 @@ struct SweepChart {
     labelWidth = max(widestLabel, sweep.variable.label.columns - 2)
     valueWidth = Self.gap + max(5, rows.map(\.medianText.columns).max() ?? 0)
     // A problem needs the room more than a column of zeros does.
-    let showsFailures: Bool = rows.contains(where: \.hasFailures) || !rows.contains(where: \.isHarmed)
+    let showsFailures: Bool =
+      rows.contains(where: \.hasFailures) || rows.allSatisfy { $0.median == nil || $0.note.isEmpty }
     let cells: [(String, KeyPath<SweepRow, String>)] =
       [("range", \.range)] + (showsFailures ? [("failure rate", \.failures)] : [])
       + [("problems", \.note)]
@@ -43,7 +46,8 @@ struct SweepChart {
     columns = cells.compactMap { heading, cell in
       let widest = rows.filter { $0.median != nil }.map { $0[keyPath: cell].columns }.max() ?? 0
       guard widest > 0 else { return nil }
-      let fitting: Int = cell == \.note ? min(widest, room - minBarWidth - Self.gap) : widest
+      let fitting: Int =
+        cell == \.note ? min(widest, max(Self.minNoteWidth, room - minBarWidth - Self.gap)) : widest
       let width: Int = max(fitting, heading.columns + 1) + Self.gap
       room -= width
       return (heading, cell, width)

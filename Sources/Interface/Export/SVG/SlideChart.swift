@@ -178,8 +178,10 @@ package struct SlideChart {
     for index in ChartPen.legible(points.map(\.text), at: xs, size: 22) {
       let point: Point = points[index]
       let top: Double = point.median == nil ? 0 : max(0, point.range?.upperBound ?? 0)
+      // A label clears a narrow range, but above a wide one it would seem to be about the highest reading.
+      let y: Double = isLine ? max(scale.y(top), scale.y(point.median ?? 0) - 20) - 17 : scale.y(top) - 12
       pen.write(
-        point.text, at: (xs[index], scale.y(top) - (isLine ? 17 : 12)), size: 22, fitting: 200,
+        point.text, at: (xs[index], y), size: 22, fitting: 200,
         color: point.median == nil ? pen.muted : nil, isBold: point.median != nil, hasHalo: true)
     }
   }
@@ -213,7 +215,7 @@ package struct SlideChart {
     }
     let isLine: Bool = isLine
     if points.indices.contains(where: isAlarm) {
-      add("Had failures") { pen, x in
+      add("Failures or harm") { pen, x in
         if isLine {
           pen.mark((x + 18, y), radius: 7, isAlarm: true)
         } else {

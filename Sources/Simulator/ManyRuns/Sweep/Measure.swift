@@ -167,7 +167,16 @@ package struct Measure: Equatable, Sendable {
 }
 
 extension ClientHarm {
-  fileprivate var measureID: String { plural.replacing(" ", with: "_") }
+  /// Scripts read these, so they can't follow the hunt's wording. Some systems have a count by the same name.
+  fileprivate var measureID: String {
+    switch self {
+    case .lost: "lost_writes"
+    case .overwritten: "overwritten_writes"
+    case .stale: "stale_reads"
+    case .twice: "duplicates"
+    case .down, .rules: rawValue
+    }
+  }
 }
 
 /// What one measure came to in one run.

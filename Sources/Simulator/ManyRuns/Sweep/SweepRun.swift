@@ -65,7 +65,9 @@ package struct SweepRun: Sendable {
     let lastSample = Instant(microseconds: max(0, span.lowerBound.microseconds - 1) / interval * interval)
     let performance = try Performance(routine, seed: seed, keepingSnapshotAt: lastSample)
     var meter = RunMeter(performance.snapshot)
-    var harms: HarmTally = HarmTally(setup.judge, in: opening, until: span.upperBound)
+    let faults: [Timed<Command>] = opening.roster.faults(among: performance.scripted.script)
+    var harms: HarmTally = HarmTally(
+      setup.judge, in: opening, firstFault: faults.first?.position.instant, until: span.upperBound)
     defer { eventCount = meter.driver.world.eventCount }
     while meter.driver.world.now < span.upperBound {
       guard meter.advance(performance.moves, toward: span.upperBound, maxEvents: setup.maxEvents),
@@ -89,7 +91,7 @@ package struct SweepRun: Sendable {
     let messageCount = world.messageCount - (span.lowerBound > .zero ? earlier.world.messageCount : 0)
     let measured: MeasuredSpan = MeasuredSpan(
       world: world, span: span, messageCount: messageCount,
-      faults: world.roster.faults(among: performance.scripted.script).map(\.content))
+      faults: faults.map(\.content))
     read(setup.measures, in: measured, costs: meter.costs(over: span), harms: harms)
     let broken: [String] = RunVerdict(of: world, requiresProgress: false).violations.map(\.guarantee)
     let covered: [String] = self.harms.compactMap(setup.judge.promise)
