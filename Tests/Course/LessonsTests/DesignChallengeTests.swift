@@ -50,7 +50,8 @@ import Testing
     ),
     (
       "settings: w r", "settings: w r retry", 19,
-      "these settings make more than 64 designs (3 for w x 3 for r x 19 for retry); offer fewer with values: NAME A B C"
+      "these settings make more than 64 designs (3 for w x 3 for r x 22 for retry); offer fewer with "
+        + "values: NAME A B C"
     ),
     ("values: r 1 2 3", "values: r 3", 19, "r needs a choice of at least two values"),
     (
