@@ -5,7 +5,6 @@ import Panels
 import Stage
 import Stories
 import TUI
-import TextLayout
 
 /// Draws a design challenge: the brief, the settings, the latest tries' verdicts, and what came of them.
 struct DesignPane: Pane {
@@ -72,7 +71,7 @@ struct DesignPane: Pane {
     for (index, setting) in challenge.settings.enumerated() {
       let isSelected: Bool = index == screen.selection
       var spans: [Span] = [
-        Span(isSelected ? "► " : "  ", theme.style(.selection)),
+        Span(isSelected ? "► " : "  ", theme.style(.accent)),
         Span(setting.schema.label.padded(to: labelWidth), isSelected ? Style(attributes: .bold) : .plain),
       ]
       for value in setting.values {

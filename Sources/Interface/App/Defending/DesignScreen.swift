@@ -141,7 +141,9 @@ struct DesignScreen: BackgroundScreen {
     case .nextLoss: showLoss(at: (lossIndex + 1) % max(1, losses.count))
     case .hint: revealHint()
     case .startOver:
-      (design, tries, tryCount, selection) = (challenge.start, [], 0, 0)
+      design = challenge.start
+      tries = []
+      tryCount = 0
       status = "Back to the starting design."
     case .visit(let purpose): return DesignVisit(purpose, from: self).map { [.visitDesign($0)] } ?? []
     }
@@ -204,7 +206,8 @@ struct DesignScreen: BackgroundScreen {
     if tries.last?.design == design { tries.removeLast() }
     tries = tries.suffix(Self.maxTries - 1) + [DesignTry(design, in: challenge)]
     if origin == .learner { tryCount += 1 }
-    (earlierOrigin, self.origin) = (self.origin, origin)
+    earlierOrigin = self.origin
+    self.origin = origin
     delay = isMotionSmooth ? Self.rowDelay : .zero
     scrollBack = 0
   }
@@ -233,7 +236,8 @@ struct DesignScreen: BackgroundScreen {
     guard isAttacking else { return }
     if origin == .learner { tryCount -= 1 }
     tries.removeAll { !$0.isFinished }
-    (origin, delay) = (earlierOrigin, .zero)
+    origin = earlierOrigin
+    delay = .zero
     showLoss(at: 0)
   }
 

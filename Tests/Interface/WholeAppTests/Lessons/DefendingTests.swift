@@ -175,16 +175,13 @@ import Testing
     #expect(plain.respond(to: "attack").contains("Majorities overlap.") && isSaved)
   }
 
-  @Test func `its lesson and the Practice tab offer it first, and no test sets it`() throws {
+  @Test func `its lesson and the Practice tab offer it first`() throws {
     try desk.app.open(lesson: "failover", step: "recap")
     #expect(shows("Now defend it: Design homework"))
     desk.press("E enter")
     #expect(shows("Design: Design homework"))
     desk.press("q")
     #expect(shows("Now defend it"))
-    let schedule = ReviewSchedule(progress: CourseProgress(), library: library(), today: 0)
-    let test = try #require(schedule.open(.chapterTest(lesson: "failover")).review)
-    #expect(test.challenges.map(\.challenge.id) == [SampleChallenge.id])
   }
 
   @Test func `leaving it returns to a lesson that was set aside, but leaving its run doesn't`() throws {

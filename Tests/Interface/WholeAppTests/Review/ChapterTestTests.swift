@@ -1,6 +1,7 @@
 import Lessons
 import Sampling
 import TUI
+import TestSupport
 import Testing
 
 @testable import App
@@ -114,6 +115,13 @@ import Testing
       #expect(app.review?.stage == .results && doneLessons.isEmpty)
       try course.waitUntilTomorrow()
     }
+  }
+
+  @Test func `a test never sets a design challenge`() throws {
+    try course.write(SampleDesign.text.replacing("failover", with: "c"), to: "design.challenge.md")
+    try course.addChallenge("first", lesson: "c")
+    #expect(course.app().library.challenges(ofLesson: "c").map(\.id) == [SampleDesign.id, "first"])
+    #expect(try startTest().review?.challenges.map(\.challenge.id) == ["first"])
   }
 
   @Test func `a test that the questions have already failed skips its challenge`() throws {
