@@ -1,5 +1,6 @@
 import Engine
 import Figures
+import Lessons
 import Sampling
 import Sessions
 import Systems
@@ -168,6 +169,13 @@ import Testing
   @Test(.long) func `a retry storm never ends, and takes one ordinary fault`() throws {
     let found = try #require(try hunt("queue-server", ["queue_cap 0"]).brokenPromise(inPass: 0))
     #expect(found.violation.isLivenessViolation && found.cause.text == "a freeze")
+  }
+
+  @Test func `a scenario's own client sends the requests that free play's would have`() throws {
+    let file = try ScenarioFile.read(
+      "system primary-backup\nclient student near n1\nset mode async", systems: .netsplit)
+    let hunt = Hunt(file.scenario, budget: 20_000).finished()
+    #expect(hunt.obstacle == nil && !hunt.breaks(of: .lost).isEmpty)
   }
 
   @Test func `a key in transit isn't lost`() throws {

@@ -12,7 +12,7 @@ struct CutWriteKill {
   private struct Acknowledgment {
     let probe: Probe
     let cut: Strike
-    /// How many servers are cut off, and so can't get the write later either.
+    /// How many replicas are cut off, and so can't get the write later either.
     let absentCount: Int
     /// The run just before the write.
     let start: ProbeRun
@@ -84,7 +84,9 @@ struct CutWriteKill {
       guard support.answerTime != nil else { continue }
       let aim: Aim = Aim(support: support, scope: scope, kinds: kinds)
       acknowledgments.append(
-        Acknowledgment(probe: probe, cut: strike, absentCount: cut.count, start: run, aim: aim))
+        Acknowledgment(
+          probe: probe, cut: strike, absentCount: cut.count(where: scope.replicas.contains), start: run,
+          aim: aim))
       return support.nodes
     }
     return nil

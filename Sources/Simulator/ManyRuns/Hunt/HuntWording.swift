@@ -38,7 +38,7 @@ extension Hunt {
     let nouns: [String] = Self.nouns(kinds.filter { !$0.harmsDisk })
     let first: String =
       if FaultKind.defaultKinds.allSatisfy({ kinds.contains($0) || $0 == .clock }) {
-        "With crashes or a bad network"
+        "With crashes or bad links"
       } else if kinds == schema.guarantees.survives.filter(schema.models) {
         "With faults that it tolerates"
       } else if nouns.isEmpty {

@@ -39,7 +39,14 @@ struct RequestForm: Sendable {
       preset.allChoices(among: world.roster.nodes).contains { $0.words.first == words.first }
     }
     let offered = presets.flatMap { $0.senders(in: world.roster) }.uniqued()
-    let candidates = offered.isEmpty ? world.roster.usualSenders : offered
+    // A preset can't name the clients that a scenario has declared for itself.
+    let usualNames: [String] = world.schema.description.clients.map(\.name)
+    let strangers: [NodeID] = world.roster.ids.filter {
+      world.roster.isClient($0) && !usualNames.isEmpty && !usualNames.contains(world.roster.name($0))
+    }
+    let isOwnTask: Bool =
+      playground.operatorRequests.contains(usage.kind) || offered.contains(where: world.roster.isClient)
+    let candidates = offered.isEmpty ? world.roster.usualSenders : offered + (isOwnTask ? [] : strangers)
     // A guarantee is about what clients see, and a request that's made at a node can't time out.
     let clients = candidates.filter(world.roster.isClient)
     let senders = clients.isEmpty ? candidates : clients
