@@ -45,6 +45,9 @@ struct RunKeys {
     }
     var keymap = Keymap(footer: footer.flatMap(bindings))
     keymap.groups = groups
+    if play.lesson == nil, isFooterCrowded, let last = keymap.groups.indices.last {
+      keymap.groups[last].bindings += experimentsHint.flatMap(bindings).map { $0.pinned() }
+    }
     if play.workspace.focus == .story, play.lesson == nil || play.isExplaining, play.takesMoves {
       // The selection's moves make way. Their keys still work in the story, which shows what they do.
       let reason: StatusText? = play.isExplaining ? "To make a move, close this explanation with Esc." : nil
@@ -107,6 +110,16 @@ struct RunKeys {
     return play.isDetour ? "lesson" : play.hasWayBack ? "back" : "leave"
   }
 
+  /// The keys that only a presenter or someone who has come from a lesson has in free play's footer.
+  private var waysBack: [KeyHint] {
+    [RetimeCommand.Offer(in: play)?.hint, MainLineCommand.hint(in: play)].compactMap(\.self)
+  }
+
+  private var experimentsHint: [KeyHint] { play.course.withholdsExperiments ? [] : [("E", "experiments")] }
+
+  /// Whether the experiments have to move up to the action bar.
+  private var isFooterCrowded: Bool { play.size.width < 100 && !waysBack.isEmpty }
+
   /// The core keys, most important first.
   private var footer: [KeyHint] {
     // Both labels have the same width, so that the keys after them hold still.
@@ -121,12 +134,8 @@ struct RunKeys {
       return [("up down", "select"), run, ("z", "undo"), ("X", "export"), leave]
     }
     guard let lesson = play.lesson else {
-      let extras: [KeyHint] = [RetimeCommand.Offer(in: play)?.hint, MainLineCommand.hint(in: play)]
-        .compactMap(\.self)
-      // These are ways back too, and a narrow footer has no room for both.
-      let undo: [KeyHint] = extras.isEmpty || play.size.width >= 90 ? [("z", "undo")] : []
-      let experiments: [KeyHint] = play.course.withholdsExperiments ? [] : [("E", "experiments")]
-      return [run] + extras + undo + [("tab", "views")] + experiments + [leave]
+      let experiments: [KeyHint] = isFooterCrowded ? [] : experimentsHint
+      return [run] + waysBack + [("z", "undo"), ("tab", "views")] + experiments + [leave]
     }
     let pageItems = play.workspace.pageKeys(in: play.context)
     let define: [KeyHint] = play.course.glossary.isWithheld ? [] : [(DefineCommand.key, "define")]

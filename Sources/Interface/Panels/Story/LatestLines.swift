@@ -80,12 +80,13 @@ package struct LatestLines: Pane {
     }
   }
 
-  /// Returns the latest line since the last move that tells of harm, and why it came about.
+  /// Returns the latest line since the last move that gives a reason, and preferably a reason for harm.
   private func reason(among items: [StoryItem]) -> StoryItem? {
-    items.reversed().prefix { !$0.isMove }.first { item in
-      guard case .problem(let index)? = item.target?.entry?.kind else { return false }
-      return context.run.concerns?[index].severity != .notable
+    let reasons: [(item: StoryItem, isHarm: Bool)] = items.reversed().prefix { !$0.isMove }.compactMap {
+      guard case .problem(let index)? = $0.target?.entry?.kind else { return nil }
+      return ($0, context.run.concerns?[index].severity != .notable)
     }
+    return (reasons.first(where: \.isHarm) ?? reasons.first)?.item
   }
 
   private func isOwnMove(_ entry: StoryEntry) -> Bool {

@@ -62,7 +62,8 @@ struct FreePlayLayout {
   /// Whether the story's last lines are under the stage.
   private var hasStoryRows: Bool {
     guard let mainView else { return needs.hasStory }
-    return needs.hasStory && mainView.id != .story && mainView.space.size.height <= Self.maxRowsAboveStory
+    let tellsStory: Bool = [.story, .events].contains(mainView.id)
+    return needs.hasStory && !tellsStory && mainView.space.size.height <= Self.maxRowsAboveStory
   }
 
   /// - Parameter views: The panels that are open, most important first.
@@ -70,7 +71,7 @@ struct FreePlayLayout {
     let sideColumns: Int = LiveSpaceTime.columns(on: window)
     self.window = window
     self.needs = needs
-    sideView = views.first.flatMap { $0.space.minimumWidth <= sideColumns ? $0 : nil }
+    sideView = views.first.flatMap { $0.space.size.width <= sideColumns ? $0 : nil }
     mainView = sideView == nil ? views.first { $0.priority == .required && $0.id != .settings } : nil
     isStatusBesideStory = hasStoryRows && needs.storyCoversStatus && sideView?.id != .story
 
@@ -126,7 +127,8 @@ struct FreePlayLayout {
     guard needs.clocks != nil, mainView == nil, rows[.clocks] == 0, let row = panels[.timeline] else {
       return
     }
-    (panels[.timeline], panels[.clockKey]) = row.split(right: ClockStrip.keyColumns)
+    panels[.timeline] = row.inset(right: ClockStrip.keyColumns)
+    panels[.clockKey] = row.split(right: ClockStrip.keyColumns).1
   }
 
   /// Returns how many of the available rows the story would like, including any for the clocks.
@@ -142,9 +144,10 @@ struct FreePlayLayout {
     guard let stage = panels[.diagram] else { return }
     let (rest, column) = stage.split(right: settings.space.size.width)
     if rest.width >= mainView?.space.minimumWidth ?? ScreenLayout.smallDiagram.width {
-      (panels[.diagram], panels[.settings]) = (rest, column)
+      panels[.diagram] = rest
+      panels[.settings] = column
     } else if settings.priority == .required {
-      (panels[.diagram], panels[.settings]) = (nil, stage)
+      panels[.settings] = panels.removeValue(forKey: .diagram)
     }
   }
 }

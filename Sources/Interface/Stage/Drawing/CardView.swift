@@ -80,6 +80,12 @@ struct CardView {
   @discardableResult
   func drawChip(on board: inout Board, at point: Point, _ alignment: Board.Alignment = .left) -> Rect {
     let area = board.write(spans(of: title, nameStyle), at: point, alignment)
+    let before: Point = Point(area.x - 1, area.y)
+    if isSelected, number != nil, !isRepeat, let faultMarker, board.isEmpty(before),
+      board.content(at: before.moved(.left)) != .text
+    {
+      board.put(faultMarker.unicodeScalars.first ?? "×", theme.style(state), at: before)
+    }
     register(area, markerX: area.x + (number?.columns ?? 0), on: &board)
     return area
   }
@@ -268,10 +274,10 @@ struct CardView {
   /// between the two, it would read as multiplication.
   private var title: String {
     if let number {
-      guard let faultMarker, !isFaultNamed, !isRepeat else {
+      guard let faultMarker, !isFaultNamed, !isRepeat, !isSelected else {
         return "\(number)\(isSelected ? "►" : separator)\(name)"
       }
-      return "\(faultMarker)\(isSelected ? "►" : " ")\(name)"
+      return "\(faultMarker) \(name)"
     }
     return "\(marker ?? " ")\(name)\(isSelected ? faultMarker ?? " " : " ")"
   }

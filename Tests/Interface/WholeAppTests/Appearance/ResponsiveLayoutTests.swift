@@ -27,7 +27,7 @@ import Testing
     #expect(layout[.spaceTime] == nil)
     try Self.press("tab tab", &play)
     #expect(play.workspace.focus == .spaceTime && play.layout[.spaceTime]?.y == layout[.diagram]?.y)
-    #expect(play.layout[.diagram] == (size.width < 160 ? nil : layout[.diagram]))
+    #expect(play.layout[.diagram] == (size.width < 250 ? nil : layout[.diagram]))
     try Self.press("shift-tab shift-tab", &play)
     #expect(play.workspace.focus == .diagram && play.layout[.diagram] == layout[.diagram])
     try Self.press("tab tab escape", &play)

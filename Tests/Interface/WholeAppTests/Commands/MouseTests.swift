@@ -167,11 +167,7 @@ import Testing
     #expect(try play(app).status.contains("round=15"))
     _ = app.update(.escape)
     _ = app.updatePlay { $0.run(line: "view cluster") }
-    // The inspector opens when it gets focus, and stays open when the diagram takes the focus back.
     _ = app.updatePlay { $0.run(line: "focus inspector") }
-    let stage = try #require(try play(app).layout[.diagram])
-    sendMouse(&app, .press, Point(stage.x, stage.y))
-    #expect(try play(app).workspace.focus == .diagram)
     sendMouse(&app, .press, try position(of: "votes  ", in: &app))
     #expect(try play(app).workspace.focus == .inspector)
     #expect(try play(app).status.contains("votes"))

@@ -27,7 +27,7 @@ import Testing
     var play = try PlayScreen.free("heartbeat-failover")
     _ = play.run(line: "select n2")
     #expect(typing("?", in: play).renderScreen().rows.prefix(8) == play.renderScreen().rows.prefix(8))
-    for key in Key.list("? down enter a e a") { _ = play.update(key) }
+    for key in Key.list("? down enter a m a") { _ = play.update(key) }
     #expect(play.world.link(from: NodeID(1), to: NodeID(0)).lossPPM > 0)
   }
 

@@ -49,7 +49,7 @@ import Testing
 
   @Test func `the partition editor has letters for the nodes after the ninth`() throws {
     var play = try play(24, Size(80, 24))
-    for key in ["p", "2", "n", "3"] as [Unicode.Scalar] { _ = play.update(.character(key)) }
+    for key in ["p", "2", "a", "3"] as [Unicode.Scalar] { _ = play.update(.character(key)) }
     _ = play.update(.enter)
     #expect(play.world.partitionSides.map(\.count) == [3, 21], "\(play.status)")
     #expect(play.world.partitionSides.first == [1, 2, 11].map(NodeID.init))
@@ -60,7 +60,7 @@ import Testing
       24, Size(80, 24), "seek 1s", "crash n5", "freeze n9", "seek 3500ms", "select n7")
     for glyphs in [GlyphLevel.braille, .ascii] {
       let text = try diagramText(play, Theme(.mono, glyphs: glyphs))
-      #expect(text.contains(glyphs == .ascii ? "xn5" : "×n5") && text.contains("*n9"), "\(text)")
+      #expect(text.contains(glyphs == .ascii ? "x n5" : "× n5") && text.contains("* n9"), "\(text)")
       #expect(text.contains("suspects"), "\(text)")
     }
   }

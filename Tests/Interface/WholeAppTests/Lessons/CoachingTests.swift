@@ -326,7 +326,7 @@ import Testing
     press("c", in: &play)
     #expect(play.controller.isSolved == works && !play.controller.isGoalOutOfReach, "\(play.status)")
     if !works { press("2 c", in: &play) }
-    #expect(play.controller.isSolved && play.status.contains("rewind") == works, "\(play.status)")
+    #expect(play.controller.isSolved && play.status.contains("back in time") == works, "\(play.status)")
     var undone = play
     press("z 2 c", in: &undone)
     #expect(undone.controller.isSolved && !undone.status.contains("rewind"), "\(undone.status)")

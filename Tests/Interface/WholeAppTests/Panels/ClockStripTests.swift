@@ -22,7 +22,7 @@ import Testing
   }
 
   @Test func `each node has its own reading, unless it's down`() throws {
-    let row = try #require(play("replicated-kv", "clock n2 +40ms", "seek 1s", "crash n3", "clocks").clockRow)
+    let row = try #require(play("replicated-kv", "clock n2 +40ms", "seek 1s", "crash n3").clockRow)
     #expect(row.contains("n1 1.000 s  n2 1.040 s  n3 down"))
   }
 
@@ -32,7 +32,7 @@ import Testing
     }
     #expect(try row(after: "seek 1ms").contains(/n1 exact +n2 -25 ms/))
     #expect(try row(after: "seek 100ms").contains("n2 0.075 s"))
-    #expect(try !row(after: "node-view n2").contains(/ms|Offsets/))
+    #expect(try !row(after: "node-view n2").contains(/ms|exact/))
   }
 
   @Test(.long) func `the key goes through the kinds that are tracked`() throws {

@@ -39,6 +39,7 @@ import Testing
 
   @Test func `a slider can be dragged, but dragging doesn't flip a toggle`() throws {
     var play = try Self.open("raft")
+    play.size = Size(80, 25)
     let knob = try Self.point(of: "●", inRowOf: "Timeout spread", in: play)
     let toggle = try Self.point(of: "◄", inRowOf: "No-op entry", in: play)
     let gestures: [(Mouse.Action, Point)] = [

@@ -94,8 +94,8 @@ import Testing
 
   @Test(arguments: ["kafka", "raft", "heartbeat-failover"])
   func `how things stand is told in whole sentences`(_ system: String) throws {
-    var play = try PlayScreen.free(system)
-    run(["seek 300ms", "crash n1"], &play)
+    var play = PlayScreen(playground: try Catalog.netsplit.entry(named: system), seed: 1)
+    run(["pause", "seek 300ms", "crash n1", "crash n2"], &play)
     var costCount = 0
     for _ in 0..<6 {
       run(["seek +250ms"], &play)
@@ -196,7 +196,7 @@ import Testing
     play.click(Point(20, row))
     #expect(play.session.now == .zero + .seconds(1))
     #expect(!play.layout.tabs.panels.contains(.events))
-    press("A", &play)
+    press("tab A", &play)
     #expect(play.layout.tabs.current == .events && play.layout[.events] != nil)
   }
 

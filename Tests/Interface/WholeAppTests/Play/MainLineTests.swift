@@ -188,12 +188,17 @@ import Testing
   }
 
   @Test func `no line is dated later than the clock beside it`() throws {
-    desk.run("seek 400412us", "cut n1-n2")
-    #expect(desk.screen.contains("0.400 s") && !desk.screen.contains("0.41 s"))
-    desk.run("seek 405ms")
-    #expect(desk.screen.contains("0.401s"))
-    desk.run("seek 410ms")
-    #expect(desk.screen.contains("0.41 s"))
+    // Only a large window dates its lines.
+    func screen(after lines: String...) throws -> String {
+      for line in lines { desk.run(line) }
+      var play = try desk.play
+      play.size = Size(120, 35)
+      return play.renderScreen().rows.joined()
+    }
+    let first = try screen(after: "seek 400412us", "cut n1-n2")
+    #expect(first.contains("0.400 s") && !first.contains("0.41 s"))
+    #expect(try screen(after: "seek 405ms").contains("0.401s"))
+    #expect(try screen(after: "seek 410ms").contains("0.41 s"))
     try desk.app.watch(
       desk.app.recording(at: desk.path), from: .init(attempt: 0, time: .zero + .microseconds(400_999)))
     desk.press("")

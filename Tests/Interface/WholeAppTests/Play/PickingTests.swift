@@ -31,12 +31,12 @@ import Testing
 
   @Test(arguments: ["teapot", "q", "two words", "say \"hi\"?", "a:b#c", "crème"])
   func `a write takes a value of the learner's own`(_ value: String) throws {
-    let play = try play("wo\(value)\n")
+    let play = try play("wy\(value)\n")
     #expect(play.dialog == nil && play.world.history.map(\.input) == [.text(value)])
   }
 
   @Test func `an empty value isn't sent, and Esc goes back to the menu`() throws {
-    var play = try play("wo  \n")
+    var play = try play("wy  \n")
     #expect(
       play.world.operationCount == 0 && play.renderScreen().rows.contains { $0.contains("value first") })
     _ = play.update(.escape, on: play.size)

@@ -152,14 +152,16 @@ import Testing
     }
   }
 
-  @Test func `overlapping quorums have whole outlines`() throws {
+  @Test func `overlapping quorums are brackets, on opposite sides of their members`() throws {
     let play = try Self.play(
       "quorum-kv", ["cut n1-n3", "op west write price 90", "seek +200ms", "op mid read price", "seek +200ms"])
     let board = try Self.backdrop(of: play, Size(120, 24)).board
     let first = try #require(board.map.places[NodeID(0)]?.first)
     let last = try #require(board.map.places[NodeID(2)]?.first)
-    #expect((first.y..<first.maxY).allSatisfy { board.canvas[Point(first.x - 1, $0)].scalar == "│" })
-    #expect(board.canvas[Point(last.maxX, last.y)].scalar == "│")
+    let (above, below) = (board.canvas.rows[first.y - 1], board.canvas.rows[last.maxY])
+    #expect(above.contains(/╭─+ write quorum[^╭╰]*╮/) && !above.contains("read"), "\(above)")
+    #expect(below.contains(/╰.* read quorum[^╭╰]*╯/) && !below.contains("write"), "\(below)")
+    #expect(board.canvas[Point(first.x - 1, first.y + 1)].scalar == " ")
   }
 
   @Test(.long) func `rival entries that are committed at one index count once`() throws {
