@@ -34,7 +34,8 @@ extension PlayScreen {
     #expect(before[.diagram] == after[.diagram], comment)
     #expect(RecordedStage.arrangement(of: before) == RecordedStage.arrangement(of: after), comment)
     guard let row = after[.clocks] else { return false }
-    #expect(row.height == 1 && row.y >= after[.diagram]?.maxY ?? .max, comment)
+    let stage = after[.diagram] ?? after[workspace.focus]
+    #expect(row.height == 1 && row.y >= stage?.maxY ?? .max, comment)
     let rects = Array(after.panels.values)
     #expect(rects.allSatisfy { rect in rects.count { $0.overlaps(rect) } == 1 }, comment)
     #expect(visibleStatusLine.fullText.isEmpty || before[.status]?.height == after[.status]?.height, comment)

@@ -17,6 +17,7 @@ import Testing
     for line in ["seek 1s", "crash n2", "seek 2s", "isolate n1 n3", "seek 3s", "select n1"] {
       _ = play.run(line: line)
     }
+    play.status = ""
     return play
   }
 

@@ -65,7 +65,7 @@ import Testing
   @Test(
     arguments: [
       [":view events", "/vote", "/", "enter", "esc"], [":seek 2s", ":seek -500ms", ":step back"],
-      ["tab", "shift-tab", "@Story", "up up", "A", "up up", "home", "end", "@Picture"],
+      ["tab", "shift-tab", "tab tab", "@Story", "up up", "A", "up up", "home", "end", "@Picture"],
       ["3", ":view inspector", "down down", "esc", "v", "esc"], ["@n3", ":select n1>n3"], ["V 2", "V 1"],
     ])
   func `the same input shows the same thing`(inputs: [String]) throws {
