@@ -78,7 +78,7 @@ import Testing
   @Test func `a crash gets its reply, and then its cost, with the news or else the reason`() throws {
     var play = try opened("raft", "pause", "seek 1s", "crash n2")
     #expect(try text(in: play) == play.status)
-    _ = play.run(line: "seek 1500ms")
+    _ = play.run(line: "seek 1250ms")
     let harm = try #require(play.context.episodes.last?.impact.harms.first)
     let newest = try #require(play.controller.visibleRun.storyLines?.newest)
     #expect(try text(in: play) == "\(harm) \(newest.text)")
