@@ -49,7 +49,8 @@ struct NarrationPane: Pane {
       let impact = rows(harms.joined(separator: " "), label: "Impact", style: theme.style(.waiting))
       let news = lines.filter { $0.time == lines.last?.time }
         .flatMap { rows($0.text, label: "", style: .plain) }
-      if news.count + impact.count + closing.count <= rect.height { closing = impact + closing }
+      // The picture shows how things stand, but not what it cost.
+      closing = [impact + closing, impact].first { news.count + $0.count <= rect.height } ?? closing
     }
     var shown: [(onset: Instant, row: TextRows.Row)] = []
     for line in lines.reversed() {
