@@ -60,9 +60,8 @@ package struct LatestLines: Pane {
     guard let entry = items[index].target?.entry else { return ([items[index]], 0) }
     // The learner knows what they just did, and whatever came before that is out of date.
     if isOwnMove(entry) { return ([], nil) }
-    guard var reason = isWorthKeeping(items[index], entry) ? nil : reason(among: items) else {
-      return ([items[index]], 0)
-    }
+    guard var reason = isWorthKeeping(items[index], entry) ? nil : reason(among: items, insteadOf: entry)
+    else { return ([items[index]], 0) }
     reason.isOld = false
     return ([reason], 0)
   }
@@ -81,12 +80,13 @@ package struct LatestLines: Pane {
   }
 
   /// Returns the latest line since the last move that gives a reason, and preferably a reason for harm.
-  private func reason(among items: [StoryItem]) -> StoryItem? {
+  private func reason(among items: [StoryItem], insteadOf newest: StoryEntry) -> StoryItem? {
     let reasons: [(item: StoryItem, isHarm: Bool)] = items.reversed().prefix { !$0.isMove }.compactMap {
       guard case .problem(let index)? = $0.target?.entry?.kind else { return nil }
       return ($0, context.run.concerns?[index].severity != .notable)
     }
-    return (reasons.first(where: \.isHarm) ?? reasons.first)?.item
+    // Any other reason may be for what went well, which would seem to deny that requests failed.
+    return (reasons.first(where: \.isHarm) ?? (newest.kind == .traffic ? nil : reasons.first))?.item
   }
 
   private func isOwnMove(_ entry: StoryEntry) -> Bool {
