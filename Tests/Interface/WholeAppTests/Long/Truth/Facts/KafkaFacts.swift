@@ -101,6 +101,8 @@ extension Kafka: Audited {
       ["wait 1s", "partition n1 | rest", "wait 1220ms"],
       ["wait 1s", "crash n1", "wait 4s", "crash controller wipe", "wait 1s"],
       ["set workload off", "op producer send ana 1", "wait 110ms", "crash n1 wipe", "wait 10ms"],
+      ["set workload off", "set unclean on", "op producer send ana 1", "wait 300ms", "crash n2", "crash n3"]
+        + ["wait 2s", "crash n1 wipe", "wait 2s", "restart n1", "wait 3s"],
     ]
   }
 }
