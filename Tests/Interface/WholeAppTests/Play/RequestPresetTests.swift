@@ -44,8 +44,9 @@ import Testing
     for _ in lecture.world.roster.ids {
       unseen.removeAll(where: lecture.requests.contains)
       if unseen.isEmpty { break }
-      #expect(lecture.play.renderScreen().rows.suffix(4).contains { $0.contains(" n  ") })
-      lecture.press("n")
+      lecture.press("?")
+      #expect(lecture.play.renderScreen().rows.contains { $0.contains("│  n  ") })
+      lecture.press("esc n")
     }
     #expect(unseen.isEmpty)
   }

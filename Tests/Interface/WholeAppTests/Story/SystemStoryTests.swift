@@ -281,11 +281,11 @@ import Testing
 
   // MARK: What if
 
-  @Test func `a crash that helps by shortening the origin's queue is explained`() throws {
+  @Test func `a crash that helps is said to mask the other fault`() throws {
     let session = try Session(
       "cdn", playing: "4s crash berlin\n5s isolate rio\nuntil 13s", hasTraffic: true)
     let text = ToldRun(session.run).lines.flatMap { $0.split(separator: " ") }.joined(separator: " ")
-    #expect(text.contains("tokyo and berlin first"), "\(text)")
+    #expect(text.contains("One fault can mask another. In that run, rio began"), "\(text)")
   }
 
   @Test(arguments: [
