@@ -52,7 +52,7 @@ package struct MermaidDiagram: Sendable {
     _ story: [Story.Line], heading: String?, in world: any World, picture: PictureChoice?,
     notes: [(time: Instant, text: String)] = []
   ) {
-    let lines = Array(story.suffix(Self.maxLines))
+    let lines: [Story.Line] = Self.shortened(story)
     let (diagram, isComplete) = Self.diagram(of: lines, in: world, picture: picture)
     let roster = world.roster
     let ownNames = (0..<roster.count).map { roster.name(NodeID($0)) }
@@ -91,6 +91,13 @@ package struct MermaidDiagram: Sendable {
       }
     }
     hasArrows = hasArrows || diagram.rows.contains { $0.arrow != nil }
+  }
+
+  /// Returns the last lines of a story, along with the moves that led to them.
+  private static func shortened(_ story: [Story.Line]) -> [Story.Line] {
+    let moves: [Int] = story.indices.filter { story[$0].entry.command != nil }.suffix(maxLines / 2)
+    let rest: [Int] = story.indices.filter { !moves.contains($0) }.suffix(maxLines - moves.count)
+    return (moves + rest).sorted().map { story[$0] }
   }
 
   /// Explains as many lines as fit, starting with the problems and whatever came just before them.
