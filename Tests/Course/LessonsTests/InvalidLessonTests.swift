@@ -123,7 +123,7 @@ private func problems(_ text: String) -> [String] {
       "```predict p1", "```predikt p1",
       [
         "27:4: unknown fence \"predikt\"; fences are scenario, show, scene, headlines, visible, run, "
-          + "predict, do, goal, watch, hint, contrast, quiz, solution; "
+          + "predict, do, goal, watch, hint, contrast, quiz, attack, solution; "
           + "did you mean \"predict\"?"
       ]
     ),
