@@ -20,8 +20,6 @@ package struct ScenarioCaption: Equatable, Sendable {
   /// What the interface calls the view to show it in, if it has one.
   package private(set) var view: String?
   package private(set) var picture: PictureChoice?
-  /// The statement in the form that release 1.7 reads, which has no notes, views or pictures.
-  let basicText: String
   /// The statement, as its author wrote it.
   let text: String
   /// The names stay unresolved, because the run may have been resized by the time it's checked.
@@ -60,7 +58,6 @@ package struct ScenarioCaption: Equatable, Sendable {
     pause = note.map { Pause(message: Self.message(ofNote: $0), callout: written.callout) } ?? written
     view = action.view
     picture = action.picture
-    basicText = action.isBasic ? statement.text : "\(statement.text.dropLast(rest.count)) \(action.pause)"
     timing = isClosing ? .closing : statement.position.map { .at($0.instant) } ?? .whenTrue
     text = statement.text
     self.expression = expression
@@ -76,7 +73,6 @@ package struct ScenarioCaption: Equatable, Sendable {
     let opening = "caption at \(Position(time).text) ->"
     let staging = [view.map { " view \($0)" }, picture.map { " picture \($0.text)" }].compactMap(\.self)
     text = "\(opening)\(staging.joined()) note \(quotedText(note.text))"
-    basicText = "\(opening) pause \(quotedText(note.text))"
     expression = Expression(.literal(.bool(true)), at: SourceLocation(0, 0))
   }
 
@@ -85,7 +81,6 @@ package struct ScenarioCaption: Equatable, Sendable {
     timing = .at(loss.time)
     pause = loss.pause
     text = "caption at \(Position(loss.time).text) -> pause \(quotedText(loss.reason))"
-    basicText = text
     expression = Expression(.literal(.bool(true)), at: SourceLocation(0, 0))
   }
 
@@ -112,8 +107,6 @@ private struct Action {
   private(set) var isNote: Bool = false
   private(set) var view: String?
   private(set) var picture: PictureChoice?
-
-  var isBasic: Bool { !isNote && view == nil && picture == nil }
 
   init(_ text: String) {
     pause = text

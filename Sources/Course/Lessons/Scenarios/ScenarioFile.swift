@@ -131,11 +131,7 @@ package struct ScenarioFile: Equatable, Sendable {
 
   /// The lines that keep the file in a recording.
   package var recordingLines: [String] {
-    lines.filter { !$0.isEmpty }.flatMap { line -> [String] in
-      let basic = captions.first { $0.text == line }?.basicText ?? line
-      return [RecordingText.scenarioFilePrefix + basic]
-        + (basic == line ? [] : [RecordingText.captionPrefix + line])
-    }
+    lines.filter { !$0.isEmpty }.map { RecordingText.scenarioFilePrefix + $0 }
   }
 
   /// The file's text, which `read` parses back to the same run. It leaves out whatever goes without saying.

@@ -97,7 +97,8 @@ struct RecordingReader {
     switch prefix {
     case RecordingText.scenarioFilePrefix:
       recording.scenarioFileLines.append(String(text.dropFirst(prefix.count)))
-    case RecordingText.captionPrefix:
+    case "+caption ":
+      // Release 1.8 wrote a simpler form of the same caption just before it.
       recording.scenarioFileLines =
         recording.scenarioFileLines.dropLast() + [String(text.dropFirst(prefix.count))]
     case ShownWords.prefix, RecordedPrediction.wordsPrefix, AttemptSummary.outcomePrefix, RunNote.prefix:

@@ -16,8 +16,6 @@ package enum RecordingText {
   /// What goes in front of each of `Recording.scenarioFileLines`.
   package static let scenarioFilePrefix = "+scenario "
 
-  /// Starts a line that replaces the last of those with a caption that release 1.7 would refuse.
-  package static let captionPrefix: String = "+caption "
   /// What goes in front of the index of the lesson's page, whenever the learner turns to one.
   package static let pagePrefix = "+page "
 

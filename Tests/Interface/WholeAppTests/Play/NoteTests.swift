@@ -262,7 +262,7 @@ import Testing
     #expect(script.captions == nil && script.lines.count { $0.note != nil } == 1 && script.lines.count > 2)
   }
 
-  @Test func `a note remembers its view, which a recording keeps from release 1.7's lines`() throws {
+  @Test func `a note remembers its view, in a scenario and in its recording`() throws {
     desk.run("view space-time")
     desk.note("Arrows.")
     let text = String(decoding: try Exporter(.scenario).contents(of: .sitting(desk.recording)), as: UTF8.self)
@@ -272,7 +272,7 @@ import Testing
     for _ in 0..<5 where try desk.play.controller.cue == nil { desk.press("]") }
     #expect(try desk.play.workspace.stage == .spaceTime)
     desk.run("seek 100ms", "seek end")
-    #expect(try desk.file.contains("+scenario caption at 500ms -> pause \"Arrows.\""))
+    #expect(try desk.file.contains("+scenario caption at 500ms -> view space-time note \"Arrows.\""))
     #expect(try notes(desk.recording) == ["Arrows."])
   }
 

@@ -51,6 +51,12 @@ import Testing
     #expect(try read(preamble).recording.release == Release.first)
   }
 
+  @Test func `a caption that release 1.8 wrote twice is read once, in full`() throws {
+    let full = "caption at 1s -> view space-time note \"Arrows.\""
+    let text = preamble + "+scenario caption at 1s -> pause \"Arrows.\"\n+caption \(full)\n"
+    #expect(try read(text).recording.scenarioFileLines == [full])
+  }
+
   @Test(arguments: ["+skew 15m s", "+skew", "+page two", "+page 2 3", "+from timeouts"])
   func `a mistake in an optional line that we know is an error`(_ line: String) {
     #expect(errorMessage(preamble + line + "\n").hasPrefix("4:"))
