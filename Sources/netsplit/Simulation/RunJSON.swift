@@ -75,7 +75,7 @@ struct RunJSON: Encodable {
     let shown = report.cues.map { Shown(timeMicroseconds: $0.time.microseconds, text: $0.label) }
     captions = shown.isEmpty ? nil : shown
     story = report.story.map(StoryJSON.init)
-    digest = RecordingText.digestText(world.digest)
+    digest = RecordingText.digestText(world.reportedDigest)
   }
 }
 

@@ -116,7 +116,7 @@ struct RunReport {
     for result in expectations {
       printLine(sanitizedForTerminal("  line \(result.expectation.line): \(result.text)"))
     }
-    printLine("digest=\(RecordingText.digestText(world.digest))")
+    printLine("digest=\(RecordingText.digestText(world.reportedDigest))")
   }
 
   private func printCaptions() {

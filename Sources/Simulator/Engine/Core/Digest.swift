@@ -34,21 +34,31 @@ public enum DigestScope: Sendable {
   /// The commands, the time and place of each event, and the clients' results. It leaves out what only
   /// describes a run (fields, violations, and the wording of messages and timers), so files can keep it.
   case events
+  /// The same, along with the violations and every node's fields at the end. Describing each message would
+  /// take as long as the run did.
+  case eventsAndState
   /// What `everything` meant for one system in release 1.0, whose files have such digests: these fields, in
   /// this order, and violations of only its first few invariants.
   case release1(fields: [String], invariantCount: Int)
 
   fileprivate func covers(invariant index: Int) -> Bool {
     switch self {
-    case .everything: true
+    case .everything, .eventsAndState: true
     case .events: false
     case .release1(_, let invariantCount): index < invariantCount
     }
   }
 
+  fileprivate func covers(contentOf kind: TraceRecord.Kind) -> Bool {
+    switch self {
+    case .everything, .release1: true
+    case .events, .eventsAndState: kind == .command || kind == .violation
+    }
+  }
+
   fileprivate func fields(among all: [Field]) -> [Field] {
     switch self {
-    case .everything: all
+    case .everything, .eventsAndState: all
     case .events: []
     case .release1(let names, _): names.compactMap { name in all.first { $0.name == name } }
     }
@@ -95,10 +105,10 @@ extension Core {
       let copy = UInt64(message?.copy ?? 0) << 16
       digest.fold(number | copy | UInt64(record.kind.digestCode) << 8 | UInt64(record.detail))
       digest.fold(UInt64(record.counter))
-      if case .events = scope, record.kind != .command {
-        if record.kind == .outcome { fold(resultOf: operations[Int(record.content)], into: &digest) }
-      } else {
+      if scope.covers(contentOf: record.kind) {
         fold(contentOf: record, payloads, into: &digest)
+      } else if record.kind == .outcome {
+        fold(resultOf: operations[Int(record.content)], into: &digest)
       }
     }
     for (index, inspection) in inspections.enumerated() {

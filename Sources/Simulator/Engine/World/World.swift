@@ -124,6 +124,9 @@ public protocol ChangeSource {
 extension ChangeSource {
   /// A 64-bit hash of the trace (except for notes) and of every node's current visible state.
   public var digest: UInt64 { digest(of: .everything, stride: 1) }
+
+  /// The hash that a run's report ends with.
+  package var reportedDigest: UInt64 { digest(of: .eventsAndState, stride: 1) }
 }
 
 /// Who issued a command: the learner, a script, random fault injection, or the background workload.

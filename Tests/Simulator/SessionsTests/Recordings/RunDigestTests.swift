@@ -5,6 +5,17 @@ import Testing
 @testable import Engine
 @testable import Sessions
 
+/// Changes a run's state without any event.
+private protocol NodeCopying { func copyingFirstNodeToSecond() -> any World }
+
+extension Simulation: NodeCopying {
+  func copyingFirstNodeToSecond() -> any World {
+    var copy = self
+    copy.processes[1] = processes[0]
+    return copy
+  }
+}
+
 @Suite struct RunDigestTests {
   private func session(_ lines: String..., for duration: Duration) throws -> Session {
     var session = Session(try ScenarioText.read(["system heartbeat-failover"] + lines, systems: .netsplit))
@@ -30,6 +41,17 @@ import Testing
     let digest = try #require(run.digest)
     #expect(digest.stride > 1)
     #expect(run.isInSync(with: WorldDriver(playing: run).world) == true)
+  }
+
+  @Test func `a report's digest differs if the events do, or only the final state`() throws {
+    let worlds = try ["book", "lamp"].map {
+      try session("at 1s op n1 write cart \($0)", for: .seconds(2)).world
+    }
+    #expect(worlds[0].reportedDigest != worlds[1].reportedDigest)
+
+    let changed = try #require(worlds[0] as? any NodeCopying).copyingFirstNodeToSecond()
+    #expect(changed.digest(of: .events, stride: 1) == worlds[0].digest(of: .events, stride: 1))
+    #expect(changed.reportedDigest != worlds[0].reportedDigest)
   }
 
   @Test func `a sampled digest notices a small change between its samples`() throws {

@@ -69,7 +69,7 @@ import Testing
     let attempts = try RecordingText.read(home.recording(), systems: .netsplit).recording.attempts ?? []
     let digests = attempts.compactMap { attempt -> String? in
       guard case .run(let run, _) = attempt.content else { return nil }
-      return RecordingText.digestText(WorldDriver(playing: run).world.digest)
+      return RecordingText.digestText(WorldDriver(playing: run).world.reportedDigest)
     }
     #expect(result.output.matches(of: #/digest=(\w+)/#).map { String($0.1) } == digests)
   }
