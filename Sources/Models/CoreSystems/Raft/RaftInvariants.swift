@@ -66,7 +66,7 @@ extension RaftStore {
       },
       Invariant("no two servers apply different entries at the same index", reading: { $0.raft.appliedLog }) {
         servers in
-        let prefixes: [LogPrefix] = servers.map { $0.appliedPrefix }.uniqued()
+        let prefixes: [LogPrefix] = servers.map { $0.appliedPrefix }
         return servers.allSatisfy { server in
           prefixes.allSatisfy { server.lastApplied < $0.index || server.log.starts(with: $0) }
         }

@@ -64,8 +64,8 @@ struct LeaseLock: System {
   ]
 
   static let invariants = [
-    Invariant<Participant>("no two workers have the same token") { participants in
-      let tokens = participants.filter(\.holdsLock).map(\.token)
+    Invariant<Participant>("no two workers have the same token", reading: { $0.holdsLock ? $0.token : nil }) {
+      let tokens: [Int] = $0.compactMap { $0 }
       return Set(tokens).count == tokens.count
     },
     Invariant<Participant>.atEachNode("storage never accepts a write with a stale token") { participant in

@@ -65,19 +65,32 @@ struct QuorumKV: System {
   ]
 
   static let invariants = [
-    Invariant<Server>("no two values share a timestamp") { servers in
-      StampedDisk.haveUniqueStamps(servers.map(\.disk))
-    },
-    Invariant<Server>("a replica that acknowledged a write holds it or a newer one") { servers in
-      servers.allSatisfy { server in
-        server.acknowledgedWrites.allSatisfy { write in
-          servers.allSatisfy {
-            !write.responders.contains($0.id) || $0.disk.value(of: write.value.key).stamp >= write.value.stamp
-          }
-        }
+    Invariant<Server>(
+      "no two values share a timestamp", reading: { $0.disk.values }, StampedDisk.haveUniqueStamps),
+    Invariant<Server>("a replica that acknowledged a write holds it or a newer one", reading: Holdings.init) {
+      servers in
+      servers.flatMap { $0.acknowledgedWrites }.allSatisfy { write in
+        servers.allSatisfy { !write.responders.contains($0.id) || $0.has(atLeast: write.value) }
       }
     },
   ]
+
+  /// What a replica stores, and what it has told its clients is stored.
+  private struct Holdings: Equatable {
+    let id: NodeID
+    let values: [StampedValue]
+    let acknowledgedWrites: [Server.AcknowledgedWrite]
+
+    init(of server: Server) {
+      id = server.id
+      values = server.disk.values
+      acknowledgedWrites = server.acknowledgedWrites
+    }
+
+    func has(atLeast value: StampedValue) -> Bool {
+      values.first { $0.key == value.key }?.stamp ?? Stamp() >= value.stamp
+    }
+  }
 
   static let witness: (any Witness<Server>)? = ReplicaHistory()
 

@@ -39,6 +39,11 @@ extension QuorumKV {
       }
     }
 
+    struct AcknowledgedWrite: Equatable, Sendable {
+      let value: StampedValue
+      let responders: [NodeID]
+    }
+
     let id: NodeID
     let nodes: [NodeID]
     var settings: QuorumKV
@@ -47,7 +52,7 @@ extension QuorumKV {
     /// The values that each peer hasn't acknowledged yet, indexed by node.
     private var unacknowledgedValues: [[StampedValue]]
     /// The last write to each key that this node acknowledged to a client.
-    private(set) var acknowledgedWrites: [PendingRequest] = []
+    private(set) var acknowledgedWrites: [AcknowledgedWrite] = []
     private var isRetryScheduled = false
     /// The last timestamp that this node gave to a write, so that it doesn't use the same one twice.
     private var lastTimestamp: Int
@@ -165,7 +170,7 @@ extension QuorumKV {
         completedQuorums.record(quorum)
         if request.effect == .write {
           acknowledgedWrites.removeAll { $0.value.key == request.value.key }
-          acknowledgedWrites.append(request)
+          acknowledgedWrites.append(AcknowledgedWrite(value: request.value, responders: request.responders))
         } else {
           io.report(QuorumKVDecision.answer(request.call, from: request.responders, at: id))
         }

@@ -63,9 +63,8 @@ struct ReplicatedRegister: System {
   }
 
   static let invariants = [
-    Invariant<Server>("no two values share a timestamp") { servers in
-      StampedDisk.haveUniqueStamps(servers.map(\.disk))
-    },
+    Invariant<Server>(
+      "no two values share a timestamp", reading: { $0.disk.values }, StampedDisk.haveUniqueStamps),
     // This invariant holds even with `write_back off`, because that bug only affects what reads return.
     Invariant<Server>("a write that a majority acknowledged is on the disks of a majority") { servers in
       servers.allSatisfy { server in

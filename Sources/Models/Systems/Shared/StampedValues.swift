@@ -38,9 +38,9 @@ struct StampedDisk: Hashable, Sendable, Inspectable {
   /// Stores the value if it's newer than its key's current one, and returns whether it was stored.
   mutating func merge(_ value: StampedValue) -> Bool { values.merge(value) }
 
-  /// Returns false if any two of the disks hold different values for the same key and timestamp.
-  static func haveUniqueStamps(_ disks: [StampedDisk]) -> Bool {
-    let entries = disks.flatMap(\.values)
+  /// Returns false if any two disks hold different values for the same key and timestamp.
+  static func haveUniqueStamps(_ valuesByDisk: [[StampedValue]]) -> Bool {
+    let entries: [StampedValue] = valuesByDisk.flatMap { $0 }.uniqued()
     return entries.allSatisfy { entry in
       entries.allSatisfy { $0.key != entry.key || $0.stamp != entry.stamp || $0.value == entry.value }
     }

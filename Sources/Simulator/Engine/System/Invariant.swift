@@ -38,7 +38,7 @@ public struct Invariant<N: Node>: Sendable {
     _ holds: @escaping @Sendable ([Reading]) -> Bool
   ) {
     self.init(name) { holds($0.map(read)) }
-    scope = .readings(NodeReadings([], read: read, check: holds))
+    scope = .readings(NodeReadings(read: read, check: holds))
   }
 
   /// An invariant over the nodes' behavior. It holds until the monitor rejects a step.

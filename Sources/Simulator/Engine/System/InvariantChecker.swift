@@ -18,7 +18,7 @@ struct InvariantChecker<N: Node>: Sendable {
   var hasMonitors: Bool { invariants.contains { $0.monitor != nil } }
 
   mutating func observe(_ step: Step<N>) {
-    for index in invariants.indices { invariants[index].observe(step) }
+    for index in 0..<invariants.count { invariants[index].observe(step) }
   }
 
   /// - Parameter node: -1 for an event that involves no node.
@@ -36,7 +36,7 @@ struct InvariantChecker<N: Node>: Sendable {
       wasRunning[node].toggle()
       changedNodes.append(node)
     }
-    for index in invariants.indices where !core.violationFlags[index] && !holds(index, &processes) {
+    for index in 0..<invariants.count where !core.violationFlags[index] && !holds(index, &processes) {
       core.recordViolation(of: index)
     }
     changedNodes.removeAll(keepingCapacity: true)
@@ -46,12 +46,14 @@ struct InvariantChecker<N: Node>: Sendable {
   private mutating func holds(_ index: Int, _ processes: inout UniqueBuffer<N>) -> Bool {
     switch invariants[index].scope {
     case .allNodes:
+      guard !changedNodes.isEmpty else { return true }
       var holds = true
       processes.withElements(at: { wasRunning[$0] }, { holds = invariants[index].holds($0) })
       return holds
-    case .eachNode(let holds): return changedNodes.allSatisfy { !wasRunning[$0] || holds(processes[$0]) }
+    case .eachNode(let holds):
+      return changedNodes.allSatisfy { !wasRunning[$0] || lend(&processes[$0], to: holds) }
     case .readings:
-      guard let change = readings[index]?.update(changedNodes, processes, wasRunning) else { return true }
+      guard let change = readings[index]?.update(changedNodes, &processes, wasRunning) else { return true }
       readings[index] = change.readings
       return change.holds
     case .steps: return invariants[index].holds([])
@@ -65,24 +67,35 @@ struct NodeReadings<N: Node>: Sendable {
   typealias Change = (readings: NodeReadings, holds: Bool)
 
   /// Reads some nodes again, given which are running, and returns nil if no reading has changed.
-  let update: @Sendable ([Int], UniqueBuffer<N>, [Bool]) -> Change?
+  let update: @Sendable ([Int], inout UniqueBuffer<N>, [Bool]) -> Change?
 
-  /// - Parameter latest: Indexed by node, with nil for one that's down. It's empty until the first check.
+  /// - Parameters:
+  ///   - latest: The readings of the nodes that were running, in order.
+  ///   - wasRunning: Which nodes those were. It's empty until the first check.
   init<Reading: Equatable & Sendable>(
-    _ latest: [Reading?], read: @escaping @Sendable (N) -> Reading,
+    _ latest: [Reading] = [], of wasRunning: [Bool] = [], read: @escaping @Sendable (N) -> Reading,
     check: @escaping @Sendable ([Reading]) -> Bool
   ) {
     update = { nodes, processes, running in
-      var hasChanged: Bool = latest.isEmpty
-      var current: [Reading?] = hasChanged ? Array(repeating: nil, count: running.count) : latest
-      for node in nodes {
-        let reading: Reading? = running[node] ? read(processes[node]) : nil
-        guard reading != current[node] else { continue }
-        current[node] = reading
+      var hasChanged: Bool = running != wasRunning
+      var current: [Reading] = latest
+      if hasChanged {
+        current = running.indices.filter { running[$0] }.map { lend(&processes[$0], to: read) }
+      }
+      for node in nodes where running[node] {
+        let reading: Reading = lend(&processes[node], to: read)
+        let index: Int = (0..<node).count { running[$0] }
+        guard reading != current[index] else { continue }
+        current[index] = reading
         hasChanged = true
       }
       guard hasChanged else { return nil }
-      return (NodeReadings(current, read: read, check: check), check(current.compactMap { $0 }))
+      return (NodeReadings(current, of: running, read: read, check: check), check(current))
     }
   }
 }
+
+/// Passes a node to a closure without copying it. Only `inout` tells the compiler that nothing else can
+/// change the node meanwhile.
+@inline(never)
+private func lend<N, Output>(_ node: inout N, to body: (N) -> Output) -> Output { body(node) }
