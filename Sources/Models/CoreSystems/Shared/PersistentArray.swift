@@ -37,6 +37,11 @@ package struct PersistentArray<Element: Sendable>: Sendable {
     index >= tailStart ? tail : root.leaf(at: index, span: rootSpan)
   }
 
+  /// Returns the elements that it has in a range. In a module that isn't optimized, a slice is far slower.
+  package func elements(from start: Int, to end: Int = .max) -> [Element] {
+    start < Swift.min(end, count) ? (start..<Swift.min(end, count)).map { self[$0] } : []
+  }
+
   /// Removes all but the first `length` elements.
   package mutating func truncate(to length: Int) {
     precondition(length >= 0 && length <= count, "length out of range")

@@ -44,7 +44,7 @@ extension TrueTime {
     /// The member that this one expects to be leading.
     var leader: NodeID { members[disk.promised % members.count] }
 
-    var uncommitted: Slice<PersistentArray<Record>> { disk.log.dropFirst(disk.committedCount) }
+    var uncommitted: [Record] { disk.log.elements(from: disk.committedCount) }
 
     private var others: [NodeID] { members.filter { $0 != id } }
     private var majority: Int { members.count / 2 + 1 }
@@ -56,8 +56,10 @@ extension TrueTime {
     /// On the leader, commits the chosen records, up to the first one that isn't ready.
     mutating func commit(while isReady: (Record) -> Bool) {
       let counts = [disk.log.count] + others.map { acceptedCounts[$0, default: 0] }
-      let chosen = disk.log.prefix(counts.sorted(by: >)[majority - 1])
-      disk.committedCount += chosen.dropFirst(disk.committedCount).prefix(while: isReady).count
+      let chosenCount: Int = min(disk.log.count, counts.sorted(by: >)[majority - 1])
+      while disk.committedCount < chosenCount, isReady(disk.log[disk.committedCount]) {
+        disk.committedCount += 1
+      }
     }
 
     /// On the leader, tells the followers about anything that has been proposed or committed since last time.
@@ -72,7 +74,7 @@ extension TrueTime {
 
     private func accept(from start: Int) -> Message {
       .accept(
-        shard, ballot: disk.promised, start: start, records: Array(disk.log.dropFirst(start)),
+        shard, ballot: disk.promised, start: start, records: disk.log.elements(from: start),
         committed: disk.committedCount)
     }
 
@@ -119,7 +121,7 @@ extension TrueTime {
       switch message {
       case .nextBallot(_, let ballot, let start):
         guard join(ballot) else { return }
-        let records = Array(disk.log.dropFirst(start))
+        let records = disk.log.elements(from: start)
         io.send(.promise(shard, ballot: ballot, accepted: disk.accepted, records: records), to: sender)
       case .promise(_, disk.promised, let accepted, let records) where role == .candidate:
         // Any majority includes a member with every chosen record. A candidate that kept its own log instead

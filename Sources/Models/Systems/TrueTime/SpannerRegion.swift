@@ -216,7 +216,7 @@ extension TrueTime {
     /// Applies the newly committed records, and has a leader act on them. Returns false if there were none.
     private mutating func applyCommitted(on shard: Shard, _ io: inout Effects<SpannerServer>) -> Bool {
       let disk = groups[shard.rawValue].disk
-      let records = disk.log.prefix(disk.committedCount).dropFirst(tablets[shard.rawValue].appliedCount)
+      let records = disk.log.elements(from: tablets[shard.rawValue].appliedCount, to: disk.committedCount)
       for record in records {
         tablets[shard.rawValue].apply(record)
         guard leads(shard) else { continue }
