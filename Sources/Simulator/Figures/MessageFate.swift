@@ -253,25 +253,29 @@ private struct FaultLog: Sendable {
   private(set) var moves: [TraceEntry] = []
   private(set) var outages: [FaultPeriod] = []
   private var landmarkCount: Int = 0
+  private var tracker: FaultPeriodTracker = FaultPeriodTracker()
 
   mutating func update(to world: any WorldView) {
     let hasGoneBack = world.landmarkCount < landmarkCount
     if hasGoneBack {
       moves.removeAll { $0.index >= world.traceCount }
       landmarkCount = world.landmarkCount
+      tracker = FaultPeriodTracker()
+      for move in moves { tracker.record(move, of: world) }
     }
     let newMoves = (landmarkCount..<world.landmarkCount).map {
       world.traceView(world.traceIndex(ofLandmark: $0))
     }
     .filter { $0.fault != nil && !world.isRefused($0) }
     moves += newMoves
+    for move in newMoves { tracker.record(move, of: world) }
     landmarkCount = world.landmarkCount
     // Only a timed freeze ends without a move.
     let mayHaveThawed = outages.contains { outage in
       guard case .freeze(_, let length?) = outage.cause.fault else { return false }
       return outage.end == nil || outage.start + length >= world.now
     }
-    if hasGoneBack || !newMoves.isEmpty || mayHaveThawed { outages = world.outages() }
+    if hasGoneBack || !newMoves.isEmpty || mayHaveThawed { outages = world.outages(among: tracker.periods) }
   }
 }
 

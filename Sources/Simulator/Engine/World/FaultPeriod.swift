@@ -36,7 +36,12 @@ extension WorldView {
   /// They're described as of now: one that's still going on has no `end`, and a timed freeze that's over has
   /// the index of the next record as its `endIndex`.
   package func outages(since time: Instant = .zero) -> [FaultPeriod] {
-    faultPeriods.filter { ($0.kind == .down || $0.kind == .frozen) && $0.end ?? time >= time }.map { period in
+    outages(among: faultPeriods, since: time)
+  }
+
+  /// The same, for a caller that keeps track of the `faultPeriods` itself.
+  package func outages(among periods: [FaultPeriod], since time: Instant = .zero) -> [FaultPeriod] {
+    periods.filter { ($0.kind == .down || $0.kind == .frozen) && $0.end ?? time >= time }.map { period in
       guard let end = period.end, period.endIndex == nil else { return period }
       var period = period
       if end > now { period.end = nil } else { period.endIndex = firstTraceIndex(atOrAfter: end) }

@@ -151,7 +151,7 @@ struct TraceReader: Equatable, Sendable {
     if case .fault(let fault) = command, origin == .learner || origin == .script {
       entry.isRepair = faults.record(fault, as: record, at: event.time, in: world)
       // The engine's list goes by time, so it can't tell the first of two simultaneous heals from the second.
-      let isIdle = command.kind.isRepair && !faults.entries.contains { $0.repairs.contains(record) }
+      let isIdle = command.kind.isRepair && faults.entries.last { $0.repairs.last == record } == nil
       if isIdle, world.ignoredCommands.hasRedundant(command, at: event.time) { return [] }
     }
     if let request = world.operation(startedBy: record) {

@@ -40,9 +40,10 @@ package struct Intervention: Equatable, Sendable {
   static func all(in run: Run, toldBy tracker: StoryTracker, isGiven: (Move, StoryEntry) -> Bool)
     -> [Intervention]
   {
-    var unmatched = tracker.landmarks
+    var unmatched: [Instant: [StoryEntry]] = Dictionary(grouping: tracker.landmarks) { $0.time }
     let told = run.allMoves.enumerated().compactMap { index, timed in
-      let entry = unmatched.firstIndex(where: timed.isTold).map { unmatched.remove(at: $0) }
+      let time: Instant = timed.position.instant
+      let entry = unmatched[time]?.firstIndex(where: timed.isTold).flatMap { unmatched[time]?.remove(at: $0) }
       return entry.map { (move: Move(timed: timed, index: index, record: $0.record), entry: $0) }
     }
     var ledger = FaultLedger()
@@ -62,10 +63,13 @@ package struct Intervention: Equatable, Sendable {
         all.append(new)
       }
     }
-    for fault in ledger.entries {
-      guard let index = all.firstIndex(where: { $0.moves[0].index == fault.move }) else { continue }
+    let moves: [Int: Move] = Dictionary(uniqueKeysWithValues: told.map { ($0.move.index, $0.move) })
+    let faults: [Int: FaultLedger.Entry] = Dictionary(
+      uniqueKeysWithValues: ledger.entries.map { ($0.move, $0) })
+    for index in all.indices {
+      guard let fault = faults[all[index].moves[0].index] else { continue }
       all[index].fault = fault
-      all[index].repairs = told.map(\.move).filter { fault.repairs.contains($0.index) }
+      all[index].repairs = fault.repairs.sorted().compactMap { moves[$0] }
     }
     return all
   }

@@ -241,8 +241,10 @@ struct WhatIfPlan {
 
   /// Returns the moves of some interventions, except for a repair that another fault still needs.
   func moves(of removed: [Intervention]) -> [Intervention.Move] {
-    let needed = allInterventions.filter { !removed.contains($0) }.flatMap(\.repairs)
-    return removed.flatMap { $0.moves + $0.repairs }.filter { !needed.contains($0) }
+    let starts: Set<Int> = Set(removed.map { $0.moves[0].index })
+    let kept: [Intervention] = allInterventions.filter { !starts.contains($0.moves[0].index) }
+    let needed: Set<Int> = Set(kept.flatMap(\.repairs).map(\.index))
+    return removed.flatMap { $0.moves + $0.repairs }.filter { !needed.contains($0.index) }
   }
 
   /// Returns a title such as "n1 hadn't crashed", adding a time and then a number if it would be ambiguous.
