@@ -274,7 +274,9 @@ package struct DocumentSource {
       return
     }
     if id.spells(Self.recapID) { id = Self.recapID }
-    if let hashes = title.firstRange(of: /\s#+$/) { title = title[..<hashes.lowerBound].trimmed }
+    if title.hasSuffix("#"), let hashes = title.firstRange(of: /\s#+$/) {
+      title = title[..<hashes.lowerBound].trimmed
+    }
     guard id.isIdentifier(allowingDashes: true) else {
       report(
         line.number, column, "\(quotedForMessage(id)) is not an id (a letter, then letters, digits, -)")

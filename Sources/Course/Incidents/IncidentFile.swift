@@ -97,10 +97,10 @@ extension Incident {
     accepted = (origins, triggers, sustainers)
     chain = try document.section("chain").labeledItems(among: nodes).map { (service: $0, text: $1) }
 
-    let runbook = Runbook(WorldDriver(alert.scenario).world, adding: additions)
-    best = try Response(document.section("best"), runbook: runbook)
+    let actions: [String] = Runbook(WorldDriver(alert.scenario).world, adding: additions).all.map(\.id)
+    best = try Response(document.section("best"), actions: actions)
     tempting = try document.sections("tempting-NAME").map { (section) throws(Diagnostic) in
-      try Response(section, runbook: runbook)
+      try Response(section, actions: actions)
     }
     looseEnds = try document.sections("handoff-NAME").map { (section) throws(Diagnostic) in
       let flags = section.fences.first?.arguments ?? []
@@ -195,7 +195,7 @@ extension Incident {
 }
 
 extension Response {
-  fileprivate init(_ section: ProseDocument.Section, runbook: Runbook) throws(Diagnostic) {
+  fileprivate init(_ section: ProseDocument.Section, actions: [String]) throws(Diagnostic) {
     var moves: [TimedAction] = []
     var prerequisites: [String: String] = [:]
     for line in try section.fence("moves").filledLines {
@@ -204,10 +204,8 @@ extension Response {
         throw Diagnostic(line: line.number, column: 1, "list the moves in order of time")
       }
       let written = words.drop { $0.spells("then") }.joined(separator: " ")
-      let id = runbook.unknown(among: [written]).isEmpty ? written : written.plainName
-      if runbook.unknown(among: [id]) == [id] {
-        try require(id, among: runbook.all.map(\.id), line: line.number)
-      }
+      let id = Runbook.isOffered(written, among: actions) ? written : written.plainName
+      if !Runbook.isOffered(id, among: actions) { try require(id, among: actions, line: line.number) }
       if words[0].spells("then") { prerequisites[id] = moves.last?.action }
       moves.append(TimedAction(second: second, action: id))
     }
@@ -216,8 +214,8 @@ extension Response {
     var reasonable: [String] = []
     for line in others {
       let written = line.text.trimmed
-      let id = runbook.all.map(\.id).contains(written) ? written : line.text.plainName
-      try require(id, among: runbook.all.map(\.id), line: line.number)
+      let id = actions.contains(written) ? written : line.text.plainName
+      try require(id, among: actions, line: line.number)
       reasonable.append(id)
     }
     self.init(
@@ -273,6 +271,7 @@ extension ProseDocument {
       known?.spelling(of: String(word)) ?? String(word)
     }
     guard !words.isEmpty else { throw Diagnostic(line: 1, column: 1, "the front matter has no \"\(key)\"") }
+    guard let known, !words.allSatisfy(known.contains) else { return words }
     let lines = text.split(omittingEmptySubsequences: false, whereSeparator: \.isNewline)
     let index = lines.firstIndex { $0.hasKey(key) } ?? 0
     for word in words { try require(word, among: known, line: index + 1) }

@@ -45,10 +45,15 @@ struct Runbook {
     return world.roster.nodes.flatMap(actions(for:)).filter { seen.insert($0.id).inserted }
   }
 
-  /// Returns the ids that are never on offer. Any customer can become a top talker.
+  /// Returns the ids that are never on offer.
   func unknown(among ids: [String]) -> [String] {
     let known = all.map(\.id)
-    return ids.filter { !known.contains($0) && $0.wholeMatch(of: #/block \d+/#) == nil }
+    return ids.filter { !Self.isOffered($0, among: known) }
+  }
+
+  /// Returns whether an action is ever on offer. Any customer can become a top talker.
+  static func isOffered(_ id: String, among known: [String]) -> Bool {
+    known.contains(id) || id.wholeMatch(of: #/block \d+/#) != nil
   }
 
   func actions(for service: String) -> [Action] {

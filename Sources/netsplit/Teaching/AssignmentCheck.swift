@@ -16,7 +16,15 @@ struct AssignmentCheck {
     // A pipe can be read only once.
     let file = FilePath(path).metadata?.isRegularFile == true ? try? TextFile(reading: path) : nil
     // Whatever reads the file next refuses an overlong line, which would take seconds to split.
-    lines = (file?.lines ?? []).map { $0.utf8.count > TypedFile.maxLineBytes ? [] : Assignment.words(in: $0) }
+    let words: LazyMapSequence<[String], [String]> = (file?.lines ?? []).lazy.map {
+      $0.utf8.count > TypedFile.maxLineBytes ? [] : Assignment.words(in: $0)
+    }
+    // Splitting every lesson would be a tenth of checking the course.
+    lines = path.hasSuffix(".txt") || Self.hasHeader(words) ? Array(words) : []
+  }
+
+  private static func hasHeader(_ lines: some Sequence<[String]>) -> Bool {
+    lines.first { !$0.isEmpty }?.starts(with: ["netsplit", "assignment"]) == true
   }
 
   /// Returns the assignments directly inside a folder, and inside its `assignments`.
@@ -27,8 +35,7 @@ struct AssignmentCheck {
 
   /// Whether the file is meant as an assignment, even if its first line is wrong.
   var isAssignment: Bool {
-    lines.first { !$0.isEmpty }?.starts(with: ["netsplit", "assignment"]) == true
-      || path.hasSuffix(".txt") && name != nil && values(of: "system").isEmpty
+    Self.hasHeader(lines) || path.hasSuffix(".txt") && name != nil && values(of: "system").isEmpty
   }
 
   private var name: (line: Int, word: String)? {
