@@ -24,8 +24,9 @@ struct OptionWords {
 
   init(_ words: [String], of command: any ParsableArguments.Type) throws {
     self.words = words
-    // Most command lines have no option, and needn't wait for the description.
-    guard words.contains(where: { $0.first?.isDash == true }) else {
+    // The description takes a while, and one plainly typed option can't be any of these mistakes.
+    let options: [String] = words.filter { $0.first?.isDash == true }
+    guard options.count > 1 || options.contains(where: { !$0.allSatisfy(\.isASCII) }) else {
       declared = []
       return
     }

@@ -53,7 +53,8 @@ struct FrameCache {
       return nil
     }
     // Only the cluster diagram supports partial redraws.
-    guard !play.context.showsSpaceTime, !play.controller.mode.isComparing, play.presentation == nil else {
+    guard play.workspace.stage != .spaceTime, !play.controller.mode.isComparing, play.presentation == nil
+    else {
       return nil
     }
     canvas.dirtyRows = .none

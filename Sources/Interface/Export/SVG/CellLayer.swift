@@ -20,8 +20,8 @@ struct CellLayer {
   /// The groups, ordered by their first frame and then by their last.
   let groups: [Group]
 
-  /// - Parameter ink: What the layer draws for a cell, or nil if it draws nothing.
-  init(_ film: Film, ink: (Cell) -> Ink?) {
+  /// - Parameter ink: What the layer draws for a cell that looks a certain way, or nil if it draws nothing.
+  init(_ film: Film, colors: ColorScheme, ink: (Cell, ColorScheme.Appearance) -> Ink?) {
     let width = film.size.width
     var showing = [(ink: Ink, since: Int)?](repeating: nil, count: width * film.size.height)
     var finished: [Range<Int>: [(point: Point, ink: Ink)]] = [:]
@@ -31,8 +31,9 @@ struct CellLayer {
     }
     for (number, frame) in film.frames.enumerated() {
       for run in frame.changes {
+        let appearance: ColorScheme.Appearance = colors.appearance(of: run.style)
         for (index, cell) in zip((run.origin.y * width + run.origin.x)..., Cell.row(run.text, run.style)) {
-          let new = ink(cell)
+          let new = ink(cell, appearance)
           guard new != showing[index]?.ink else { continue }
           finish(index, before: number)
           showing[index] = new.map { ($0, number) }

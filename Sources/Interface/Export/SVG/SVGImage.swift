@@ -24,12 +24,10 @@ package struct SVGImage {
   package var text: String {
     let plain = colors.appearance(of: .plain)
     // Backgrounds have their own layer, so that one doesn't break into pieces when the text on it changes.
-    let backgrounds = CellLayer(film) { cell in
-      let color = colors.appearance(of: cell.style).background
-      return color == plain.background ? nil : Ink(glyph: Cell("█"), color: color)
+    let backgrounds = CellLayer(film, colors: colors) { _, style in
+      style.background == plain.background ? nil : Ink(glyph: Cell("█"), color: style.background)
     }
-    let foregrounds = CellLayer(film) { cell in
-      let style = colors.appearance(of: cell.style)
+    let foregrounds = CellLayer(film, colors: colors) { cell, style in
       guard cell.scalar != " " || style.isUnderlined else { return nil }
       var glyph = cell
       glyph.style = .plain

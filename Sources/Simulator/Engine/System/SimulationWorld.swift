@@ -165,7 +165,9 @@ extension Simulation: World {
 
   public func rows(of table: String, columns: ColumnSet) -> [[Value]]? {
     if table == "nodes" {
-      return core.nodeRows(columns) { node, field in N.fields[field].value(processes[node]) }
+      // A generic node can't store its fields, so it builds them each time.
+      let fields: [NodeField<N>] = N.fields
+      return core.nodeRows(columns) { node, field in fields[field].value(processes[node]) }
     }
     if let rows = core.rows(
       of: table, columns, in: self, survivingWrites: { system.survivingWrites(in: self) })
