@@ -25,11 +25,10 @@ struct Aim {
     let pauses: [Strike] = support.nodes.prefix(scope.traffic.timers.isEmpty ? 0 : 2).map {
       Strike(.freeze, .freeze($0, for: nil), at: support.start)
     }
+    let queues: [[Strike]] = [Array(groups[0].dropFirst(head))] + groups.dropFirst().filter { !$0.isEmpty }
     var strikes = pauses.filter(isAllowed) + groups[0].prefix(head)
-    for turn in 0..<(groups.map(\.count).max() ?? 0) {
-      for (index, group) in groups.enumerated() {
-        strikes += group.dropFirst(turn + (index == 0 ? head : 0)).prefix(1)
-      }
+    for turn in 0..<(queues.map { $0.count }.max() ?? 0) {
+      for queue in queues where turn < queue.count { strikes.append(queue[turn]) }
     }
     return strikes
   }
