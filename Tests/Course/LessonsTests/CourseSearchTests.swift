@@ -48,6 +48,14 @@ import Testing
     #expect(Self.course.answer(question).passages.contains { $0.place == .manual(name: "keys") })
   }
 
+  @Test(arguments: [
+    ("delete all my recordings", "To delete all"), ("one-way partition", ":cut n1>n2"),
+    ("can I rebind keys", "can't rebind"), ("turn off recording", "turn off recording"),
+  ])
+  func `a question about netsplit itself finds the manual`(_ question: String, _ words: String) {
+    #expect(Self.course.answer(question).passages.contains { $0.text.contains(words) })
+  }
+
   @Test(arguments: ["", " ?! ", "what is it", "xqzzy", "共识", String(repeating: "raft ", count: 70)])
   func `a useless question gets a reason instead of passages`(_ question: String) {
     let answer = Self.course.answer(question)

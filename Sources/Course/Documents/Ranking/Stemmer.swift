@@ -12,7 +12,7 @@ package struct Stemmer {
         from get gets had handle has have he her his how i if important in instead into is isn it its just
         like ll m main me mean meaning means meant might my need needed needs not of on or our please
         prevent problematic re really s same say she should so solve some someone something such t tell than
-        that the their them then there these they this those to us use used uses using ve versus vs was way
+        that the their them then there these they this those to us use used uses using ve versus vs was
         we were what when where whether which while who why will with won work works would you your
         """))
 

@@ -22,6 +22,8 @@ package struct CourseSearch: Sendable {
   package static let maxQuestionLength = 300
   /// How a question starts if it may be about using netsplit.
   package static let howToOpenings = ["how do i ", "how can i ", "how to ", "which key ", "what key "]
+  /// What gives away such a question wherever it comes.
+  package static let productWords: [String] = ["netsplit", "recording", "my progress", "rebind"]
   /// What people add to a question, but doesn't narrow it down.
   package static let fillers = [" in a distributed system", " in distributed systems", "what happens "]
   private static let passageCount = 3
@@ -51,7 +53,8 @@ package struct CourseSearch: Sendable {
   package func answer(_ question: String) -> Answer {
     if let problem = Self.problem(with: question) { return Answer(notice: problem) }
     let topic = Self.fillers.reduce(question.trimmed.lowercased()) { $0.replacing($1, with: " ") }
-    let isHowTo = Self.howToOpenings.contains(where: topic.hasPrefix)
+    let isHowTo =
+      Self.howToOpenings.contains(where: topic.hasPrefix) || Self.productWords.contains { topic.contains($0) }
     let ranking = index.ranking(for: topic, weights: isHowTo ? howToWeights : weights)
     // A summary mentions a bit of everything, so several would crowd out the paragraph that explains.
     let bestSummary = ranking.first { list.passages[$0].isSummary }

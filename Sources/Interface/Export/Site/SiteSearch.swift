@@ -29,6 +29,7 @@ enum SiteSearch {
     let tuning = TextIndex.tuning
     let fillers = CourseSearch.fillers
     let howToOpenings = CourseSearch.howToOpenings
+    let productWords: [String] = CourseSearch.productWords
   }
 
   /// The index is in a script, because a page that's opened from a folder isn't allowed to fetch data.

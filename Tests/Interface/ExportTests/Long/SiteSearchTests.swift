@@ -16,6 +16,7 @@ import Testing
         "what is 2PC", "how do I crash a node", "lineariz", "master-slave lag", "time in distributed systems",
         "xqzzy", "constructor", "qourum", "rfat vs paxso", "strong vs eventual consistency",
         "the difference between clock skew and drift", "vs raft", "does raft need synchronized clocks",
+        "delete all my recordings",
       ]
     let scripts = CourseSite(lessons: []).files(with: [], search: search)
       .filter { ["ranking.js", "search-index.js"].contains($0.path) }.map(\.text)

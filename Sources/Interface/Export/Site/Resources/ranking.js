@@ -125,7 +125,9 @@ function makeRanker(index) {
         if (!term.includes(" ")) coverage[position] += weight * rarity;
       }
     }
-    const isHowTo = index.howToOpenings.some((opening) => topic.startsWith(opening));
+    const isHowTo =
+      index.howToOpenings.some((opening) => topic.startsWith(opening)) ||
+      index.productWords.some((word) => topic.includes(word));
     const weights = isHowTo ? index.howToWeights : index.weights;
     const positions = [...documents.keys()];
     const matches = positions.filter((position) => scores[position] > 0);
