@@ -19,6 +19,7 @@ import Testing
     ("What is Paxos?", "paxos"), ("what happens if the 2PC coordinator dies", "two-phase-commit"),
     ("master-slave replication", "primary-backup"), ("why do we need fencing tok", "leases-and-fencing"),
     ("is it safe to retry a payment", "idempotency"),
+    ("recording messages in flight", "distributed-snapshots"),
   ])
   func `a question finds its lesson, in other people's words`(_ question: String, _ lesson: String) {
     let lessons = Self.course.answer(question).passages.map(\.lesson)

@@ -23,7 +23,9 @@ package struct CourseSearch: Sendable {
   /// How a question starts if it may be about using netsplit.
   package static let howToOpenings = ["how do i ", "how can i ", "how to ", "which key ", "what key "]
   /// What gives away such a question wherever it comes.
-  package static let productWords: [String] = ["netsplit", "recording", "my progress", "rebind"]
+  package static let productWords: [String] = [
+    "netsplit", "recordings", "a recording", "my recording", "off recording", "my progress", "rebind",
+  ]
   /// What people add to a question, but doesn't narrow it down.
   package static let fillers = [" in a distributed system", " in distributed systems", "what happens "]
   private static let passageCount = 3
