@@ -31,8 +31,7 @@ import Testing
     #expect(transcript.count <= 60, "a longer transcript is too hard to review")
     try GoldenFile("runs/\(system).txt").check(
       transcript.joined(separator: "\n") + "\n",
-      hint:
-        "to see its events: netsplit run \(system) --seed 21 --script Tests/Fixtures/Golden/runs/\(system).script"
+      hint: "to see it: netsplit run \(system) --seed 21 --script Tests/Fixtures/Golden/runs/\(system).script"
     )
   }
 
