@@ -1,3 +1,5 @@
+import Sessions
+import Systems
 import Foundation
 import Sampling
 import TestSupport
@@ -120,7 +122,9 @@ import Testing
     let unfinishedFile = try program.write("open.netsplit", header + "1s reached\n")
     let result = try program.run("replay", "--headless", unfinishedFile)
     #expect(result.exitCode == 0 && result.errors == "")
-    let digest = try #require(result.outputLines.last)
+    let run = try #require(
+      try RecordingText.read(header + "1s reached\n", systems: .netsplit).recording.runs.last)
+    let digest = RunDigest(of: WorldDriver(playing: run).world).text
     let finishedFile = try program.write("ended.netsplit", header + "1s end \(digest)\n")
     #expect(try program.run("replay", "--headless", finishedFile).exitCode == 0)
     let mismatchedFile = try program.write("wrong.netsplit", header + "1s end digest=0123456789abcdef\n")
