@@ -1,7 +1,7 @@
-import Sessions
-import Systems
 import Foundation
 import Sampling
+import Sessions
+import Systems
 import TestSupport
 import Testing
 
