@@ -56,7 +56,7 @@ struct Invocation {
     guard Self.nameTakers.contains(first) else { return }
     // The parser allows one list of words per subcommand, and some need theirs for what follows `--`.
     let name = typed.dropFirst().drop { $0 == "--plain" || $0 == "--headless" }
-      .prefix { !$0.hasPrefix("-") && !$0.contains(where: "./".contains) }
+      .prefix { $0.first?.isDash != true && !$0.contains(where: "./".contains) }
     if name.count > 1 { arguments.replaceSubrange(name.indices, with: [name.joined(separator: " ")]) }
   }
 

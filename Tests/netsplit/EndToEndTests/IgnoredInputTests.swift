@@ -43,6 +43,10 @@ import Testing
     }
   }
 
+  @Test func `an option with a pasted dash isn't taken for part of a name`() throws {
+    #expect(try run("run raft –seed 2").errors.contains("typographic dash"))
+  }
+
   @Test func `one of our options isn't given to the program in silence`() throws {
     let result = try run("test echo --seeds 0 -- /none --nemesis kill --its-own -n")
     #expect(result.errorLines.count { $0.contains("goes to your program") } == 1, "\(result.errors)")
