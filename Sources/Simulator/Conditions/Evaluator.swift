@@ -20,6 +20,10 @@ package struct Evaluator: Equatable, Sendable {
   private var stepsLeft: Int
   /// The step budget for a single evaluation.
   private let maxSteps: Int
+  /// How many of the temporal terms have reached their final values.
+  private var settledCount: Int = 0
+  /// Whether the passage of time alone can refute the condition.
+  private let hasDeadline: Bool
 
   package init(_ condition: CheckedCondition) {
     self.init(condition, maxSteps: ConditionLimits.maxStepsPerEvaluation)
@@ -30,13 +34,19 @@ package struct Evaluator: Equatable, Sendable {
     self.maxSteps = maxSteps
     stepsLeft = ConditionLimits.maxStepsPerRun
     states = Array(repeating: TemporalState(), count: condition.temporalTerms.count)
+    hasDeadline = Self.finalValue(of: condition.root, at: Instant(microseconds: .max)) { _ in nil } != nil
   }
 
   /// Updates the temporal terms from the current world. Does nothing if the condition has none.
   package mutating func observe(_ world: any World, learnerState: LearnerState = LearnerState()) {
-    guard !states.isEmpty, !isSettled, stepsLeft > 0 else { return }
+    guard settledCount < states.count, stepsLeft > 0 else { return }
     var evaluation = Evaluation(condition, states, world, learnerState, nil, maxSteps: maxSteps)
-    for (index, term) in condition.temporalTerms.enumerated() where !states[index].isSettled(term.kind) {
+    var index: Int = -1
+    while index + 1 < states.count {
+      index += 1
+      let term: TemporalTerm = condition.temporalTerms[index]
+      if states[index].isSettled(term.kind) { continue }
+      defer { if states[index].isSettled(term.kind) { settledCount += 1 } }
       if case .linearizable(let key) = term.kind {
         states[index].updateChecker(for: key, in: world)
         evaluation.states[index] = states[index]
@@ -87,30 +97,34 @@ package struct Evaluator: Equatable, Sendable {
 
   /// Whether the condition is false for the rest of the run, because it requires something that's settled,
   /// such as `never(c)` after `c` has held, or a deadline that has passed. False means "not known".
-  package func isRefuted(at now: Instant) -> Bool { finalValue(of: condition.root, at: now) == false }
-
-  /// Returns the value that a Boolean term will keep for the rest of the run, or nil if it may change.
-  private func finalValue(of term: Term, at now: Instant) -> Bool? {
-    switch term {
-    case .temporal(let index):
-      let kind = condition.temporalTerms[index].kind
+  package func isRefuted(at now: Instant) -> Bool {
+    guard settledCount > 0 || hasDeadline else { return false }
+    let value: Bool? = Self.finalValue(of: condition.root, at: now) { index in
+      let kind: TemporalTerm.Kind = condition.temporalTerms[index].kind
       guard states[index].isSettled(kind), case .bool(let value) = states[index].value(kind, at: now) else {
         return nil
       }
       return value
-    case .not(let inner): return finalValue(of: inner, at: now).map { !$0 }
-    case .and(let terms): return terms.contains { finalValue(of: $0, at: now) == false } ? false : nil
-    case .or(let terms): return terms.allSatisfy { finalValue(of: $0, at: now) == false } ? false : nil
+    }
+    return value == false
+  }
+
+  /// Returns the value that a Boolean term will keep for the rest of the run, or nil if it may change.
+  ///
+  /// - Parameter settled: Returns the same for a temporal term, given its index.
+  private static func finalValue(of term: Term, at now: Instant, settled: (Int) -> Bool?) -> Bool? {
+    switch term {
+    case .temporal(let index): return settled(index)
+    case .not(let inner): return finalValue(of: inner, at: now, settled: settled).map { !$0 }
+    case .and(let terms):
+      return terms.contains { finalValue(of: $0, at: now, settled: settled) == false } ? false : nil
+    case .or(let terms):
+      return terms.allSatisfy { finalValue(of: $0, at: now, settled: settled) == false } ? false : nil
     case .binary(let comparison, .now, .constant(.time(let deadline)))
     where [.less, .lessOrEqual].contains(comparison):
       return now - .zero > deadline ? false : nil
     default: return nil
     }
-  }
-
-  /// Whether every temporal term has reached its final value.
-  private var isSettled: Bool {
-    zip(condition.temporalTerms, states).allSatisfy { $1.isSettled($0.kind) }
   }
 }
 
@@ -205,8 +219,9 @@ struct Evaluation {
   let world: any World
   let learnerState: LearnerState
   let runs: (any RunProvider)?
-  /// The rows of each table in `condition.tables`, or nil for a table that hasn't been fetched yet.
-  private var tables: [[[Value]]?]
+  /// The rows of each table in `condition.tables`, or nil for a table that hasn't been fetched yet. It's
+  /// empty until the first fetch, since most evaluations are over before they need a table.
+  private var tables: [[[Value]]?] = []
   /// The stack of rows bound by the enclosing queries, outermost first.
   var rows: [[Value]] = []
   /// The number of steps taken so far. Each evaluation of a term is one step.
@@ -227,10 +242,10 @@ struct Evaluation {
     self.world = world
     self.learnerState = learnerState
     self.runs = runs
-    tables = Array(repeating: nil, count: condition.tables.count)
   }
 
   private mutating func table(_ index: Int) -> [[Value]] {
+    while tables.count <= index { tables.append(nil) }
     if let cachedRows = tables[index] { return cachedRows }
     let name = condition.tables[index]
     let fetchedRows =
@@ -381,7 +396,19 @@ extension [Value] {
 extension [Evaluator] {
   /// Updates every evaluator from the current world.
   package mutating func observe(_ world: any World, learnerState: LearnerState = LearnerState()) {
-    for index in indices { self[index].observe(world, learnerState: learnerState) }
+    var index: Int = 0
+    while index < count {
+      self[index].observe(world, learnerState: learnerState)
+      index += 1
+    }
+  }
+
+  /// Returns the position of the first evaluator that passes a test. This runs after every event, and in a
+  /// debug build, `firstIndex(where:)` costs more than most conditions do.
+  package func position(where test: (Evaluator) -> Bool) -> Int? {
+    var index: Int = 0
+    while index < count, !test(self[index]) { index += 1 }
+    return index < count ? index : nil
   }
 }
 

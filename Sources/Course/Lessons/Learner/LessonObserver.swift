@@ -50,13 +50,17 @@ struct LessonObserver: Observer {
   mutating func observe(_ world: any World) {
     parts.observe(world, learnerState: learnerState)
     setbacks.observe(world, learnerState: learnerState)
+    if !watchers.isEmpty { checkWatches(in: world) }
+    checkGoal(in: world)
+  }
+
+  private mutating func checkWatches(in world: any World) {
     for index in watchers.indices where !watchers[index].hasFired {
       watchers[index].evaluator.observe(world, learnerState: learnerState)
       guard watchers[index].evaluator.holds(in: world, learnerState: learnerState) else { continue }
       watchers[index].hasFired = true
       alert = watchers[index].watch.pause
     }
-    checkGoal(in: world)
   }
 
   /// Rechecks the goal between events, since the learner's actions, other runs or the passage of time can
@@ -90,7 +94,10 @@ struct LessonObserver: Observer {
       resultsAtSetback = partResults(in: world)
       return
     }
-    for part in checkingOrder where !holds(part, in: world) { return }
+    // This runs after every event, and a `for` loop is slow in a debug build.
+    var heldCount: Int = 0
+    while heldCount < checkingOrder.count, holds(checkingOrder[heldCount], in: world) { heldCount += 1 }
+    guard heldCount == checkingOrder.count else { return }
     goalPosition = Position(world.now, eventCount: world.eventsAtNow)
   }
 }

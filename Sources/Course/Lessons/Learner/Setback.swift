@@ -34,10 +34,10 @@ struct SetbackDetector: Sendable {
   /// - Parameter parts: The evaluators of the goal's parts, in any order.
   mutating func check(_ parts: [Evaluator], in world: any World, learnerState: LearnerState) {
     guard setback == nil, let goal else { return }
-    if let index = evaluators.firstIndex(where: { $0.holds(in: world, learnerState: learnerState) }) {
+    if let index = evaluators.position(where: { $0.holds(in: world, learnerState: learnerState) }) {
       setback = Setback(pause: goal.failures[index].pause, time: world.now)
-    } else if let refuted = parts.first(where: { $0.isRefuted(at: world.now) }),
-      let part = goal.parts.first(where: { $0.condition == refuted.condition })
+    } else if let index = parts.position(where: { $0.isRefuted(at: world.now) }),
+      let part = goal.parts.first(where: { $0.condition == parts[index].condition })
     {
       let message = "This run can no longer meet \"\(part.label)\"."
       setback = Setback(pause: Pause(message: message), time: world.now)
