@@ -179,7 +179,7 @@ private struct Take {
   mutating func move(to instant: Instant) {
     play.movePlayhead(to: instant)
     if instant >= play.session.end { play.finishScene() }
-    repeat { play.refreshPanels() } while play.isLoadingPanels
+    repeat { play.refreshPanels(isStageAlone: true) } while play.isLoadingPanels
   }
 
   func screen(at pause: Footage.Pause?, isMoving: Bool) -> Canvas {

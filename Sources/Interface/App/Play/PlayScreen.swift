@@ -216,19 +216,22 @@ extension PlayScreen {
     refreshPanels()
   }
 
-  mutating func refreshPanels() {
+  /// - Parameter isStageAlone: True for an export, which has nothing but the stage to show episodes on.
+  mutating func refreshPanels(isStageAlone: Bool = false) {
     controller.updateKnownRecords()
     controller.notebook.follow(session.run)
-    refreshStory()
+    refreshStory(
+      needsEpisodes: !isStageAlone || [workspace.stage, workspace.focus, workspace.detail].contains(.story))
     surveyRun()
     workspace.refresh(in: context)
   }
 
-  private mutating func refreshStory() {
+  private mutating func refreshStory(needsEpisodes: Bool = true) {
     controller.updateStory(isWanted: StoryAccess(self).isWanted)
     breachWatch.follow(controller)
     carryOut(storyController.follow(controller))
-    storyController.updateEpisodes(of: controller, areShown: controller.storyTracker != nil && showsEpisodes)
+    let areShown: Bool = needsEpisodes && controller.storyTracker != nil && showsEpisodes
+    storyController.updateEpisodes(of: controller, areShown: areShown)
   }
 
   /// Selects what the last pause or undo was about. In a puzzle, it prefers something that has moves.

@@ -128,12 +128,16 @@ extension PlayScreen {
   var nodeNumbers: [NodeID: Int] {
     let (ids, roster) = (selectableNodes, roster)
     var numbers: [NodeID: Int] = [:]
-    if Set(roster.nodes.map { $0.dropLast() }).count == 1 {
+    var spareDigits: [Int] = [1, 2, 3, 4, 5, 6, 7, 8, 9]
+    let stem: Substring? = roster.nodes.first?.dropLast()
+    if roster.nodes.allSatisfy({ $0.dropLast() == stem }) {
       for id in ids where !roster.isClient(id) {
-        if let digit = Int(roster.name(id).suffix(1)), digit > 0 { numbers[id] = digit }
+        guard let digit = Int(roster.name(id).suffix(1)), digit > 0 else { continue }
+        numbers[id] = digit
+        spareDigits[digit - 1] = 0
       }
     }
-    let spareDigits = (1...9).filter { !numbers.values.contains($0) }
+    spareDigits.removeAll { $0 == 0 }
     for (id, digit) in zip(ids.filter { numbers[$0] == nil }, spareDigits) { numbers[id] = digit }
     return numbers
   }

@@ -76,7 +76,7 @@ extension Simulation: MultiPictureWorld where S: MultiPicture {
     let entries = S.Picture.allCases.map { picture in
       let canDraw = S.canDraw(picture, of: self)
       return PictureList.Entry(
-        name: picture.rawValue, title: picture.title, options: S.options(of: picture).map(\.rawValue),
+        name: picture.rawValue, title: picture.title, options: S.options(of: picture).map { $0.rawValue },
         canDraw: canDraw, isInMenu: canDraw && S.isInMenu(picture, of: self))
     }
     return PictureList(entries: entries, usual: PictureChoice(S.usualPicture(of: self).rawValue))
