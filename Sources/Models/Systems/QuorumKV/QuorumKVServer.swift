@@ -154,11 +154,11 @@ extension QuorumKV {
 
     /// Only the N replicas count. Quorums drawn from more nodes could miss each other even if R + W > N.
     private func votes(for request: PendingRequest) -> Int {
-      request.responders.count { replicas.contains($0) }
+      request.responders.count { $0.index < settings.n }
     }
 
     private func quorumSize(for request: PendingRequest) -> Int {
-      min(request.effect == .write ? settings.w : settings.r, replicas.count)
+      min(request.effect == .write ? settings.w : settings.r, settings.n, nodes.count)
     }
 
     private mutating func replyToCompletedRequests(_ io: inout Effects<Self>) {
