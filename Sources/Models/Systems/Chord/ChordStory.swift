@@ -81,10 +81,13 @@ extension Chord: Narrated {
       let between = members.map(\.id).filter { space.isNode($0, between: node.id, and: node.successor) }
       guard let skipped = space.clockwise(between, from: space[node.id]).first else { continue }
       let successor = node.successor == node.id ? "itself" : run.name(node.successor)
+      let obstacle: Obstacle? = run.obstacle(losing: .among([node.id, skipped]))
+      let cause: String = obstacle.map { ", because \($0.clause)" } ?? ""
       return Symptom(
         fact:
-          "\(run.name(node.id)) had \(successor) as its successor instead of \(run.name(skipped)).",
-        about: [node.id, skipped])
+          "\(run.name(node.id)) had \(successor) as its successor instead of \(run.name(skipped))\(cause).",
+        about: [node.id, skipped]
+      ).citing(obstacle)
     }
     return nil
   }

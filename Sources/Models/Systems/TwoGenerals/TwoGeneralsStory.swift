@@ -105,11 +105,16 @@ extension TwoGenerals: Narrated {
     -> String?
   {
     guard let general = run.latestProcess(at: attacker), let other = general.other else { return nil }
-    guard dawn.generals.contains(other) else {
+    // A general who would never have attacked isn't missed for being down or late.
+    let isPresent: Bool = dawn.generals.contains(other)
+    let hasNoRule: Bool = run.latestProcess(at: other).map { $0.requiredNumber == nil } ?? false
+    if isPresent ? dawn.abstainers.contains(other) : hasNoRule {
+      return "\(run.name(other))'s rule never lets it attack."
+    }
+    guard isPresent else {
       let state = absence(of: other, at: dawn, in: run) ?? "wouldn't be ready at the same time"
       return "It couldn't know that \(run.name(other)) \(state)."
     }
-    if dawn.abstainers.contains(other) { return "\(run.name(other))'s rule never lets it attack." }
     let disk = general.disk
     guard let otherDisk = run.latestProcess(at: other)?.disk, otherDisk.night == disk.night,
       disk.lastSentOrReceived > max(disk.lastReceived, otherDisk.lastReceived)

@@ -43,8 +43,10 @@ extension LamportClocks: Narrated {
         guard let ids = separatedPair(in: run) else { return nil }
         let pair = run.names(ids)
         return Symptom(
-          fact: "The network had no path between \(pair), so any new events on them were concurrent. "
-            + "Timestamps still put such events in an order, but it says nothing about cause and effect.",
+          fact:
+            "The network was dropping all messages between \(pair), so any new events on them were "
+            + "concurrent. Timestamps still put such events in an order, but it says nothing "
+            + "about cause and effect.",
           now: "New events on \(pair) are concurrent.", about: ids)
       },
       recovery: { run, _ in
