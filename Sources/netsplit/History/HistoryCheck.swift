@@ -75,9 +75,13 @@ struct HistoryCheck {
 
   /// Why we can't tell which operations are on the same object, or nil if we can.
   private var doubtAboutKeys: String? {
-    guard let field = history.unreadFields.first, history.calls.contains(where: { $0.key == nil }) else {
-      return nil
+    let hasKeys: Bool = history.calls.allSatisfy { $0.key != nil }
+    if hasKeys, let field = history.unreadFields.first(where: \.isNamespace) {
+      return
+        "operations on one key differ in \(quotedForMessage(field.name)), which netsplit doesn't read (see "
+        + "line \(field.line)); move it into the \"key\", or remove it if it doesn't name the object"
     }
+    guard let field = history.unreadFields.first, !hasKeys else { return nil }
     let names: [String] = history.unreadFields.map { quotedForMessage($0.name) }
     return
       "operations with no \"key\" differ in \(truncatedList(names)), which netsplit doesn't read (see line "
@@ -125,7 +129,20 @@ struct HistoryCheck {
     }
     if !specification.isTransactional, let reason = doubtAboutValues { return reason }
     let hasObserver: Bool = history.calls.contains { $0.observes(in: specification.objectModel) }
-    return hasObserver ? nil : "no read succeeded, so there is nothing to check"
+    guard hasObserver else { return "no read succeeded, so there is nothing to check" }
+    if case .registers(.readYourWrites) = specification, !hasReadAfterOwnWrite {
+      return "no client read a key after writing it, so there is nothing to check"
+    }
+    return nil
+  }
+
+  private var hasReadAfterOwnWrite: Bool {
+    var written: [Int: Set<Value?>] = [:]
+    for call in history.calls where call.outcome == .ok {
+      if call.observes(in: .etcdRegister), written[call.process]?.contains(call.key) == true { return true }
+      if !["read", "get"].contains(call.function) { written[call.process, default: []].insert(call.key) }
+    }
+    return false
   }
 
   /// If the times contradict the order of the lines, withholds any verdict that depends on which is right.

@@ -76,6 +76,49 @@ import Testing
     #expect(result.exitCode == 0 && result.output.contains("no read saw a write") == (value == "null"))
   }
 
+  @Test(arguments: ["a", "b"]) func `one key in two tables isn't taken for one register`(table: String) throws
+  {
+    let result = try check([#"write 7 ok "key":1,"table":"a""#, #"read 7 ok "key":1,"table":"\#(table)""#])
+    #expect(result.exitCode == (table == "a" ? 0 : 2), "\(result.output)")
+  }
+
+  @Test func `keys that each have a table of their own still get a verdict`() throws {
+    let result = try check([
+      #"write 7 ok "key":1,"table":"a""#, #"write 8 ok "key":2,"table":"b""#,
+      #"read null ok "key":1,"table":"a""#,
+    ])
+    #expect(result.exitCode == 1, "\(result.output)")
+  }
+
+  @Test(arguments: [
+    (":nemesis :ok :read 8", 65), (":nemesis :info :start nil", 0),
+    ("{:process :nemesis, :type :ok, :f :read, :value 8}", 65),
+    ("{:process :nemesis, :type :info, :f :start}", 0),
+  ])
+  func `a client that's named nemesis isn't skipped`(line: String, status: Int) throws {
+    let steps = [
+      ("invoke", "write", "7"), ("ok", "write", "7"), ("invoke", "read", "nil"), ("ok", "read", "7"),
+    ]
+    let lines = steps.map {
+      line.hasPrefix("{")
+        ? "{:process 0, :type :\($0), :f :\($1), :value \($2)}\n" : "0 :\($0) :\($1) \($2)\n"
+    }
+    let program = try Program()
+    let file = try program.write("h.txt", lines.joined() + line + "\n")
+    let result = try program.run("history", "check", file, "--model", "register")
+    #expect(result.exitCode == Int32(status), "\(result.output)\(result.errors)")
+  }
+
+  @Test(arguments: [0, 1]) func `read-your-writes needs a client that reads its own write`(reader: Int) throws
+  {
+    let program = try Program()
+    let text = "0 :invoke :write 7\n0 :ok :write 7\n\(reader) :invoke :read nil\n\(reader) :ok :read 7\n"
+    let file = try program.write("h.txt", text)
+    let result = try program.run(
+      "history", "check", file, "--model", "register", "--consistency", "read-your-writes")
+    #expect(result.exitCode == (reader == 0 ? 0 : 2), "\(result.output)")
+  }
+
   @Test(arguments: [1, 2]) func `a key that's written in two ways withholds an ok`(key: Int) throws {
     let result = try check([#"write 7 ok "key":1"#, #"read null ok "key":"\#(key)""#])
     #expect(result.exitCode == (key == 1 ? 2 : 0), "\(result.output)")

@@ -55,7 +55,10 @@ struct HistoryEventReader {
       return (exact ?? entries.first { $0.key.stringValue?.spells(name) == true })?.value
     }
     let process = field("process")
-    if let process, isNemesis(process) { return nil }
+    if let process, isNemesis(process) {
+      try rejectClient(named: process, type: field("type"), function: field("f"))
+      return nil
+    }
     if checksNumbers {
       for used in Self.usualFields.sorted().compactMap(field) { try source.rejectUnusableNumbers(in: used) }
     }
@@ -112,6 +115,17 @@ struct HistoryEventReader {
 
   func isNemesis(_ process: EDN) -> Bool {
     process.stringValue?.spells("nemesis") == true
+  }
+
+  /// The nemesis's lines are skipped, so a client that shares its name would go unchecked.
+  func rejectClient(named process: EDN, type: EDN?, function: EDN?) throws(Diagnostic) {
+    guard type?.stringValue?.spells("ok") == true, let name = function?.stringValue,
+      ["read", "write", "cas", "txn", "get", "put", "append"].contains(where: name.spells)
+    else { return }
+    throw source.diagnostic(
+      at: process.offset,
+      "\"nemesis\" is Jepsen's fault injector, whose lines are skipped, but this one completes a "
+        + "\(name.lowercased()); give the client another name")
   }
 
   /// Whether the value is a transaction's list of micro-operations, such as `[[:append 1 2] [:r 1 nil]]`.

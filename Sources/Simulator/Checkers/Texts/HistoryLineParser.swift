@@ -65,7 +65,10 @@ struct HistoryLineParser {
     var ednReader = EDNReader(source, in: operation, line: lineNumber)
     guard let process = try ednReader.next() else { return nil }
     // Lines from the nemesis, Jepsen's fault injector, are free-form, so stop parsing here.
-    if reader.isNemesis(process) { return nil }
+    if reader.isNemesis(process) {
+      try reader.rejectClient(named: process, type: try? ednReader.next(), function: try? ednReader.next())
+      return nil
+    }
     let type = try ednReader.next()
     let function = try ednReader.next()
     let requiresValue = [":invoke", ":ok"].contains { type?.description.spells($0) == true }

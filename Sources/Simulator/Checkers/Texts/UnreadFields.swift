@@ -3,8 +3,14 @@ import Engine
 /// A field that we don't read, although it may be what tells one object's operations from another's.
 package struct UnreadField: Equatable, Sendable {
   package let name: String
-  /// The first line on which an operation without a key has it.
+  /// The first line on which it could matter.
   package let line: Int
+
+  /// Whether it names where a key is kept, so that it matters even beside one.
+  package var isNamespace: Bool {
+    ["table", "database", "db", "schema", "collection", "bucket", "keyspace", "namespace"]
+      .contains(name.lowercased())
+  }
 }
 
 /// Looks for an `UnreadField` among a history's events.
@@ -23,14 +29,24 @@ struct UnreadFieldSearch {
 
   private var sightings: [String: Sighting] = [:]
   private var invocationCount: Int = 0
+  /// The value that each key has had for each namespace, such as its `table`.
+  private var homes: [Value: [String: EDN]] = [:]
+  /// The first namespace in which one key had two values.
+  private var splitNamespace: UnreadField?
 
   mutating func add(_ event: HistoryEvent) {
     if event.kind == .invoke { invocationCount += 1 }
     // A failure's own fields describe the failure.
-    guard event.key == nil, event.kind == .invoke || event.kind == .ok else { return }
+    guard event.kind == .invoke || event.kind == .ok else { return }
     for (name, value) in event.otherFields where !Self.harmlessNames.contains(name.lowercased()) {
-      var sighting: Sighting =
-        sightings[name] ?? Sighting(field: UnreadField(name: name, line: event.line), value: value)
+      let field: UnreadField = UnreadField(name: name, line: event.line)
+      if let key = event.key {
+        guard field.isNamespace, splitNamespace == nil else { continue }
+        let home: EDN? = homes[key, default: [:]].updateValue(value, forKey: name)
+        if let home, home != value { splitNamespace = field }
+        continue
+      }
+      var sighting: Sighting = sightings[name] ?? Sighting(field: field, value: value)
       if value != sighting.value { sighting.isVaried = true }
       if event.kind == .invoke { sighting.invocationCount += 1 }
       sightings[name] = sighting
@@ -39,7 +55,11 @@ struct UnreadFieldSearch {
 
   /// The fields that have several values, or that only some of the invocations have, earliest first.
   var differingFields: [UnreadField] {
-    sightings.values.filter { $0.isVaried || ![0, invocationCount].contains($0.invocationCount) }
-      .map(\.field).sorted { ($0.line, $0.name) < ($1.line, $1.name) }
+    let varied: [Sighting] = sightings.values.filter {
+      $0.isVaried || ![0, invocationCount].contains($0.invocationCount)
+    }
+    return (varied.map(\.field) + [splitNamespace].compactMap(\.self)).sorted {
+      ($0.line, $0.name) < ($1.line, $1.name)
+    }
   }
 }
