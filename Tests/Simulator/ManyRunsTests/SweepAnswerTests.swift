@@ -148,12 +148,11 @@ extension Sweep {
       try sweep.shownID == "duplicates" && !sweep.availableMeasures.contains(sweep.measure(named: "any")))
   }
 
-  @Test func `new columns come after all of the old ones`() throws {
+  @Test func `a row has its measures, and then what went wrong with the run`() throws {
     let csv = try Sweep(try busyRun("quorum-kv"), "w", "1", until: 1).finished().csv
-    let old =
-      "w,seed,throughput,failure_rate_percent,median_latency_ms,worst_latency_ms,messages_per_request,"
-      + "messages_a_second,failed,stale_reads,delayed,unfinished,broken_guarantee,gap,"
-    #expect(csv.hasPrefix(old + "write_latency_ms,read_latency_ms,lost_writes,all_stale_reads\r\n"), "\(csv)")
+    let heading = try #require(csv.split(separator: "\r\n").first)
+    #expect(heading.hasPrefix("w,seed,throughput,") && heading.hasSuffix(",unfinished,broken_guarantee,gap"))
+    #expect(heading.contains(",write_latency_ms,") && heading.contains(",all_stale_reads,"), "\(heading)")
   }
 
   @Test func `a chart has axes with units, the range, the failures and the conditions`() throws {

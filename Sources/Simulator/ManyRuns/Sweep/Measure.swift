@@ -63,14 +63,6 @@ package struct Measure: Equatable, Sendable {
     if case .harm(let harm) = source { harm } else { Self.harms.first { $0.measureID == id } }
   }
 
-  /// Whether 1.8 lacked it. Those that it had keep their columns and their abbreviations.
-  var isAddition: Bool {
-    switch source {
-    case .latency, .harm: true
-    default: false
-    }
-  }
-
   private init(_ id: String, _ unit: Unit, _ source: Source, _ summary: String) {
     self.id = id
     self.unit = unit

@@ -54,7 +54,7 @@ extension Sweep {
   /// Returns the system's own measure of the same harm, or the latency that a kind of request is a part of.
   private func twin(of index: Int) -> Int? {
     switch measures[index].source {
-    case .harm(let harm): measures.firstIndex { $0.harm == harm && !$0.isAddition }
+    case .harm(let harm): measures.firstIndex { $0.harm == harm && $0.source != .harm(harm) }
     case .latency where !hasBothLatencies: measures.firstIndex { $0.source == .medianLatency }
     default: nil
     }
@@ -80,8 +80,7 @@ extension Sweep {
   package func measure(named name: String) throws(SweepError) -> Int {
     let typed = name.lowercased().replacing(" ", with: "_").replacing("-", with: "_")
     let ids = measures.map(\.id)
-    var partial = ids.indices.filter { ids[$0].hasPrefix(typed) }
-    if partial.count > 1 { partial.removeAll { measures[$0].isAddition } }
+    let partial = ids.indices.filter { ids[$0].hasPrefix(typed) }
     if let index = ids.firstIndex(of: typed) ?? (partial.count == 1 ? partial[0] : nil) { return index }
     throw SweepError(
       "there's no measure called \(quotedForMessage(name))\(didYouMean(typed, among: ids)) "

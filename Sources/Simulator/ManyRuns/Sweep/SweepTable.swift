@@ -26,7 +26,7 @@ extension Sweep {
       }
     let heading =
       [variable.name + unit.suffix] + (variable == .seed ? [] : ["seed"])
-      + inColumnOrder(measures.indices.map(columnName), words: ["unfinished", "broken_guarantee", "gap"])
+      + measures.indices.map(columnName) + ["unfinished", "broken_guarantee", "gap"]
     let rows = points.flatMap { point in
       let value = point.value.quantity.map {
         fixedPointText($0, scale: unit == .count ? 1 : unit == .fraction ? 10_000 : 1_000)
@@ -47,13 +47,7 @@ extension Sweep {
     let words = [
       unfinishedMeasures(of: run).joined(separator: " "), run.brokenGuarantee ?? "", run.gap ?? "",
     ]
-    return inColumnOrder(numbers, words: words.map(CSV.cell))
-  }
-
-  /// New measures go at the very end, since a script may find the old columns by counting.
-  private func inColumnOrder(_ numbers: [String], words: [String]) -> [String] {
-    zip(measures, numbers).filter { !$0.0.isAddition }.map(\.1) + words
-      + zip(measures, numbers).filter(\.0.isAddition).map(\.1)
+    return numbers + words.map(CSV.cell)
   }
 }
 

@@ -119,6 +119,7 @@ struct RecordingReader {
       recording.origin = try PageOrigin(&reader)
       try RecordingFields(ending: &reader)
     case "+skew ":
+      // Releases up to 1.8 wrote the statement this way.
       var reader = try TokenReader(" " + text.dropFirst(), line: line, isStored: true)
       let lineStart = reader
       try readScenarioLine(&reader, lineStart, text: text)

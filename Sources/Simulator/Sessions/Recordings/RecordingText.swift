@@ -56,10 +56,8 @@ package enum RecordingText {
   package static func lines(of run: Run, keepsHistory: Bool = false) -> [String] {
     let commandText = CommandText(roster: run.scenario.roster)
     let lastLine = run.digest.map { RecordingLine.end(run.end, digest: $0) } ?? .reached(run.end)
-    // Releases that don't know `skew` can still open the recording if they skip it.
-    let scenario = ScenarioText.print(run.scenario).map { $0.hasPrefix("skew ") ? "+\($0)" : $0 }
     let actions: [RecordingLine] = keepsHistory ? run.branches.history : run.commands.map { .command($0) }
-    return [line(.run(run.name, from: nil), in: commandText)] + scenario
+    return [line(.run(run.name, from: nil), in: commandText)] + ScenarioText.print(run.scenario)
       + (actions + [lastLine]).map { line($0, in: commandText) }
   }
 

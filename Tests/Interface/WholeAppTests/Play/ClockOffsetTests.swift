@@ -96,8 +96,8 @@ import Testing
       return try #require(RecordingText.read(text, systems: .netsplit).recording.runs.last)
     }
     #expect(try Session(resuming: run(in: lines)).world.digest == session.world.digest)
-    let older = try Session(resuming: run(in: lines.filter { !$0.hasPrefix("+") })).world
-    #expect(older.digest != session.world.digest && older.nodes.allSatisfy { $0.clockError == .zero })
+    let exact = try Session(resuming: run(in: lines.filter { !$0.hasPrefix("skew ") })).world
+    #expect(exact.digest != session.world.digest && exact.nodes.allSatisfy { $0.clockError == .zero })
 
     let saved = ScenarioFile(saving: session.run, opening: .start, cutoff: nil, original: nil)
     let file = try ScenarioFile.read(saved.lines.joined(separator: "\n"), systems: .netsplit)
