@@ -34,6 +34,11 @@ import Testing
     #expect(Self.course.answer(question).passages.contains { $0.lesson?.hasPrefix("raft") == true })
   }
 
+  @Test func `the paragraph that answers a question beats one that only shares its words`() {
+    let passages = Self.course.answer("can you have more consumers than partitions in kafka").passages
+    #expect(passages.first?.text.contains("sit idle") == true)
+  }
+
   @Test func `a term's definition comes first`() {
     let first = Self.course.answer("what are vector clocks").passages.first
     #expect(first?.place == .term("vector clock", lesson: "vector-clocks"))
