@@ -42,7 +42,7 @@ package struct UserFiles: Sendable {
     package var summary: String {
       switch self {
       case .progress: "a JSON file with your lessons, answers, challenges, labs, incidents and interviews"
-      case .recordings: "a folder with one text file for each sitting, with all of its attempts"
+      case .recordings: "a folder with one text file for each session, with all of its attempts"
       case .failures: "a folder with the latest recording of each seed that failed `netsplit test`"
       case .log: "anything written to standard error while the interface was open"
       case .assignments: "a folder with separate progress and recordings for each assignment and ID"
