@@ -130,19 +130,32 @@ struct HistoryCheck {
     if !specification.isTransactional, let reason = doubtAboutValues { return reason }
     let hasObserver: Bool = history.calls.contains { $0.observes(in: specification.objectModel) }
     guard hasObserver else { return "no read succeeded, so there is nothing to check" }
-    if case .registers(.readYourWrites) = specification, !hasReadAfterOwnWrite {
-      return "no client read a key after writing it, so there is nothing to check"
+    guard case .registers(let guarantee) = specification, let pattern = missingPattern(for: guarantee) else {
+      return nil
     }
-    return nil
+    return "no client \(pattern), so there is nothing to check"
   }
 
-  private var hasReadAfterOwnWrite: Bool {
-    var written: [Int: Set<Value?>] = [:]
-    for call in history.calls where call.outcome == .ok {
-      if call.observes(in: .etcdRegister), written[call.process]?.contains(call.key) == true { return true }
-      if !["read", "get"].contains(call.function) { written[call.process, default: []].insert(call.key) }
+  /// Returns what some client has to do to test a session guarantee, if none did it.
+  private func missingPattern(for guarantee: Consistency) -> String? {
+    func reads(_ call: Call) -> Bool { call.observes(in: .etcdRegister) }
+    func writes(_ call: Call) -> Bool { !["read", "get"].contains(call.function) && call.outcome != .fail }
+    func follows(_ later: (Call) -> Bool, _ earlier: (Call) -> Bool, onOneKey: Bool = false) -> Bool {
+      var seen: [Int: Set<Value?>] = [:]
+      for call in history.calls {
+        let key: Value? = onOneKey ? call.key : nil
+        if later(call), seen[call.process]?.contains(key) == true { return true }
+        if earlier(call) { seen[call.process, default: []].insert(key) }
+      }
+      return false
     }
-    return false
+    switch guarantee {
+    case .readYourWrites: return follows(reads, writes, onOneKey: true) ? nil : "read a key after writing it"
+    case .monotonicReads: return follows(reads, reads) ? nil : "read twice"
+    case .monotonicWrites: return follows(writes, writes) ? nil : "wrote twice"
+    case .writesFollowReads: return follows(writes, reads) ? nil : "wrote after reading"
+    default: return nil
+    }
   }
 
   /// If the times contradict the order of the lines, withholds any verdict that depends on which is right.

@@ -119,6 +119,17 @@ import Testing
     #expect(result.exitCode == (reader == 0 ? 0 : 2), "\(result.output)")
   }
 
+  @Test(arguments: ["monotonic-reads", "monotonic-writes", "writes-follow-reads"], [1, 2])
+  func `a session guarantee needs a client that tests it`(guarantee: String, rounds: Int) throws {
+    let program = try Program()
+    let lines = (1...rounds).map {
+      "0 :invoke :write \($0)\n0 :ok :write \($0)\n0 :invoke :read nil\n0 :ok :read \($0)\n"
+    }
+    let file = try program.write("h.txt", lines.joined())
+    let result = try program.run("history", "check", file, "--model", "register", "--consistency", guarantee)
+    #expect(result.exitCode == (rounds == 2 ? 0 : 2), "\(result.output)")
+  }
+
   @Test(arguments: [1, 2]) func `a key that's written in two ways withholds an ok`(key: Int) throws {
     let result = try check([#"write 7 ok "key":1"#, #"read null ok "key":"\#(key)""#])
     #expect(result.exitCode == (key == 1 ? 2 : 0), "\(result.output)")
