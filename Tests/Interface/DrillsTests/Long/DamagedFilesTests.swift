@@ -46,7 +46,12 @@ import Testing
     var app = launch()
     try work(in: &app)
     switch file {
-    case .progress: return files.progressPath
+    case .progress:
+      // An attempt's id is random, and its digits would move the damage from one run to the next.
+      let text = try String(contentsOfFile: files.progressPath, encoding: .utf8)
+      try text.replacing(#/[0-9A-F]{8}-[-0-9A-F]{27}/#, with: "AAAAAAAA-AAAA-4AAA-8AAA-AAAAAAAAAAAA")
+        .write(toFile: files.progressPath, atomically: false, encoding: .utf8)
+      return files.progressPath
     case .settings:
       let folder = URL(filePath: files.configurationPath).deletingLastPathComponent()
       try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
@@ -95,6 +100,13 @@ import Testing
     }
     let answerCount = app.autosaver.progress.answers.count
     #expect(throws: Never.self, hint) { try work(in: &app) }
+    if file == .progress, files.progressFile.upgradeNotice != nil {
+      // A damaged version number can't be told from a newer release's, whose file stays where it is.
+      #expect([.extremeNumber, .flippedBit].contains(damage.kind), hint)
+      #expect(app.finishSaving()?.contains(path) == true, hint)
+      #expect(FileManager.default.contents(atPath: path) == bytes, hint)
+      return
+    }
     #expect(app.finishSaving() == nil, hint)
     let progress = try #require(try? files.progressFile.peek(), hint)
     #expect(progress.answers.count >= max(1, answerCount) && !progress.drills.attempts.isEmpty, hint)
