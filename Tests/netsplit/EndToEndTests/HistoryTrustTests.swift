@@ -82,6 +82,17 @@ import Testing
     #expect(result.exitCode == (table == "a" ? 0 : 2), "\(result.output)")
   }
 
+  @Test(arguments: [
+    (#","tenant":"a""#, #","tenant":"b""#, 2), (#","table":"a""#, "", 2), ("", #","table":"a""#, 2),
+    (#"/"table":"a""#, "", 2), (#"/"table":"a""#, #"/"table":"a""#, 0), (#","id":1"#, #","id":2"#, 0),
+  ])
+  func `a key's operations have to agree on where it's kept`(first: String, second: String, status: Int)
+    throws
+  {
+    let result = try check([#"write 7 ok "key":1"# + first, #"read 7 ok "key":1"# + second])
+    #expect(result.exitCode == Int32(status), "\(result.output)\(result.errors)")
+  }
+
   @Test func `keys that each have a table of their own still get a verdict`() throws {
     let result = try check([
       #"write 7 ok "key":1,"table":"a""#, #"write 8 ok "key":2,"table":"b""#,

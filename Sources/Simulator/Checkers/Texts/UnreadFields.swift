@@ -8,7 +8,7 @@ package struct UnreadField: Equatable, Sendable {
 
   /// Whether it names where a key is kept, so that it matters even beside one.
   package var isNamespace: Bool {
-    ["table", "database", "db", "schema", "collection", "bucket", "keyspace", "namespace"]
+    ["table", "database", "db", "schema", "collection", "bucket", "keyspace", "namespace", "tenant"]
       .contains(name.lowercased())
   }
 }
@@ -22,6 +22,12 @@ struct UnreadFieldSearch {
     var invocationCount: Int = 0
   }
 
+  /// A key's invocations, or its completions, which may have other fields.
+  private struct Side: Hashable {
+    let key: Value
+    let isInvocation: Bool
+  }
+
   /// What Jepsen, Maelstrom and netsplit write to say how an operation went.
   private static let harmlessNames: Set<String> = [
     "node", "error", "exception", "debug", "final?", "ended",
@@ -29,28 +35,35 @@ struct UnreadFieldSearch {
 
   private var sightings: [String: Sighting] = [:]
   private var invocationCount: Int = 0
-  /// The value that each key has had for each namespace, such as its `table`.
-  private var homes: [Value: [String: EDN]] = [:]
-  /// The first namespace in which one key had two values.
+  /// The namespaces that each key has had, such as its `table`, with their values.
+  private var homes: [Side: [String: EDN]] = [:]
+  /// The first namespace in which two operations on one key differed.
   private var splitNamespace: UnreadField?
 
   mutating func add(_ event: HistoryEvent) {
     if event.kind == .invoke { invocationCount += 1 }
     // A failure's own fields describe the failure.
     guard event.kind == .invoke || event.kind == .ok else { return }
+    if let key = event.key { return compareHome(of: key, in: event) }
     for (name, value) in event.otherFields where !Self.harmlessNames.contains(name.lowercased()) {
       let field: UnreadField = UnreadField(name: name, line: event.line)
-      if let key = event.key {
-        guard field.isNamespace, splitNamespace == nil else { continue }
-        let home: EDN? = homes[key, default: [:]].updateValue(value, forKey: name)
-        if let home, home != value { splitNamespace = field }
-        continue
-      }
       var sighting: Sighting = sightings[name] ?? Sighting(field: field, value: value)
       if value != sighting.value { sighting.isVaried = true }
       if event.kind == .invoke { sighting.invocationCount += 1 }
       sightings[name] = sighting
     }
+  }
+
+  private mutating func compareHome(of key: Value, in event: HistoryEvent) {
+    guard splitNamespace == nil else { return }
+    var home: [String: EDN] = [:]
+    for (name, value) in event.otherFields where UnreadField(name: name, line: event.line).isNamespace {
+      home[name] = value
+    }
+    let side: Side = Side(key: key, isInvocation: event.kind == .invoke)
+    guard let earlier = homes.updateValue(home, forKey: side), earlier != home else { return }
+    let names: [String] = (Array(home.keys) + earlier.keys).filter { home[$0] != earlier[$0] }
+    splitNamespace = names.min().map { UnreadField(name: $0, line: event.line) }
   }
 
   /// The fields that have several values, or that only some of the invocations have, earliest first.
