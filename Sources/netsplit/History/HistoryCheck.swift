@@ -12,19 +12,26 @@ struct HistoryCheck {
   ///
   /// - Parameters:
   ///   - initial: Each key's value before the first write, or nil if the user didn't specify one.
-  ///   - independent: Whether the parser has already split each `[key value]` pair (`--independent`).
-  /// - Throws: A `Diagnostic` for the first operation that the model doesn't support.
+  ///   - independent: Whether the user said that each value is a `[key value]` pair (`--independent`).
+  /// - Throws: A `Diagnostic` for the first line that can't be read, or that the model doesn't support.
   init(
-    _ history: History, _ specification: HistorySpecification, initial: Value?, independent: Bool,
+    _ text: String, _ specification: HistorySpecification, initial: Value?, independent: Bool,
     within bounds: Bounds
   ) throws(Diagnostic) {
+    func read(asPairs: Bool) throws(Diagnostic) -> History {
+      try HistoryText.read(
+        text, hasIndependentKeys: asPairs, detectsTransactions: specification.isTransactional)
+    }
+    let history: History = try read(asPairs: independent)
     self.history = history
     guard !history.calls.isEmpty else {
       report = Report(.unknown, unknownReason: "the history has no operations, so there's nothing to check")
       return
     }
     if !independent, let (keyedHistory, evidenceIndex) = history.withIndependentKeys {
-      self.history = keyedHistory
+      // Only a parser that knows the keys can tell whether one of them is in two tables.
+      self.history =
+        history.unreadFields.contains(where: \.isNamespace) ? try read(asPairs: true) : keyedHistory
       let call = history.calls[evidenceIndex]
       let location = call.line.map { " in line \($0)" } ?? ""
       notes.append(
@@ -150,10 +157,14 @@ struct HistoryCheck {
       return false
     }
     switch guarantee {
-    case .readYourWrites: return follows(reads, writes, onOneKey: true) ? nil : "read a key after writing it"
-    case .monotonicReads: return follows(reads, reads) ? nil : "read twice"
-    case .monotonicWrites: return follows(writes, writes) ? nil : "wrote twice"
-    case .writesFollowReads: return follows(writes, reads) ? nil : "wrote after reading"
+    case .readYourWrites:
+      return follows(reads, { writes($0) && $0.outcome == .ok }, onOneKey: true)
+        ? nil : "read a key after a write of its own succeeded"
+    case .monotonicReads: return follows(reads, reads, onOneKey: true) ? nil : "read a key twice"
+    case .monotonicWrites where !follows(writes, writes): return "wrote twice"
+    case .writesFollowReads where !follows(writes, reads): return "wrote after reading"
+    // It takes two reads to see the order of two writes.
+    case .monotonicWrites, .writesFollowReads: return follows(reads, reads) ? nil : "read twice"
     default: return nil
     }
   }

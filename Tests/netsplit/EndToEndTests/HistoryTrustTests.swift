@@ -5,18 +5,21 @@ import Testing
 @Suite struct HistoryTrustTests {
   /// Checks operations that don't overlap, such as `write 7 ok "key":"a"`. A `/` starts the fields that only
   /// the completion has.
-  private func check(_ operations: [String], model: String = "register") throws -> ProcessRun {
+  private func check(
+    _ operations: [String], model: String = "register", options: [String] = [], readValue: String = "null"
+  ) throws -> ProcessRun {
     let lines = operations.map { operation in
       let words = operation.split(separator: " ")
       let extras = (words.dropFirst(3).first ?? "").split(separator: "/", omittingEmptySubsequences: false)
       return [("invoke", extras.prefix(1)), (String(words[2]), extras[...])].map { type, fields in
-        let value = type == "invoke" && words[0] == "read" ? "null" : words[1]
+        let value = type == "invoke" && words[0] == "read" ? readValue : String(words[1])
         let rest = fields.filter { !$0.isEmpty }.map { ",\($0)" }.joined()
         return #"{"process":0,"type":"\#(type)","f":"\#(words[0])","value":\#(value)\#(rest)}"# + "\n"
       }.joined()
     }
     let program = try Program()
-    return try program.run("history", "check", try program.write("h.jsonl", lines.joined()), "--model", model)
+    let file = try program.write("h.jsonl", lines.joined())
+    return try program.run(["history", "check", file, "--model", model] + options)
   }
 
   @Test(arguments: [
@@ -102,7 +105,7 @@ import Testing
   }
 
   @Test(arguments: [
-    (":nemesis :ok :read 8", 65), (":nemesis :info :start nil", 0),
+    (":nemesis :ok :read 8", 65), (":nemesis :ok :add 8", 65), (":nemesis :info :start nil", 0),
     ("{:process :nemesis, :type :ok, :f :read, :value 8}", 65),
     ("{:process :nemesis, :type :info, :f :start}", 0),
   ])
@@ -139,6 +142,26 @@ import Testing
     let file = try program.write("h.txt", lines.joined())
     let result = try program.run("history", "check", file, "--model", "register", "--consistency", guarantee)
     #expect(result.exitCode == (rounds == 2 ? 0 : 2), "\(result.output)")
+  }
+
+  @Test(arguments: [
+    ("read-your-writes", [#"write 5 ok "key":1"#, #"write 7 info "key":2"#, #"read 7 ok "key":2"#]),
+    ("monotonic-reads", [#"write 5 ok "key":1"#, #"read 5 ok "key":1"#, #"read null ok "key":2"#]),
+    ("monotonic-writes", ["write 5 ok", "write 7 ok", "read 7 ok"]),
+    ("writes-follow-reads", ["write 5 ok", "read 5 ok", "write 7 ok"]),
+  ])
+  func `half of a session guarantee's pattern doesn't test it`(guarantee: String, operations: [String]) throws
+  {
+    let result = try check(operations, options: ["--consistency", guarantee])
+    #expect(result.exitCode == 2 && result.output.contains("no client"), "\(result.output)")
+  }
+
+  @Test(arguments: ["a", "b"]) func `keys that are inferred are held to their tables`(table: String) throws {
+    let result = try check(
+      [
+        #"write [1,7] ok "table":"a""#, #"write [2,8] ok "table":"b""#, #"read [1,7] ok "table":"\#(table)""#,
+      ], readValue: "[1,null]")
+    #expect(result.exitCode == (table == "a" ? 0 : 2), "\(result.output)\(result.errors)")
   }
 
   @Test(arguments: [1, 2]) func `a key that's written in two ways withholds an ok`(key: Int) throws {

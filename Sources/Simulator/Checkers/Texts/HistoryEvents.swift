@@ -120,12 +120,12 @@ struct HistoryEventReader {
   /// The nemesis's lines are skipped, so a client that shares its name would go unchecked.
   func rejectClient(named process: EDN, type: EDN?, function: EDN?) throws(Diagnostic) {
     guard type?.stringValue?.spells("ok") == true, let name = function?.stringValue,
-      ["read", "write", "cas", "txn", "get", "put", "append"].contains(where: name.spells)
+      (["read", "get"] + Call.functionsRequiringArgument).contains(where: name.spells)
     else { return }
     throw source.diagnostic(
       at: process.offset,
-      "\"nemesis\" is Jepsen's fault injector, whose lines are skipped, but this one completes a "
-        + "\(name.lowercased()); give the client another name")
+      "\"nemesis\" is Jepsen's fault injector, whose lines are skipped, but this one completes "
+        + "\(quotedForMessage(name)); give the client another name")
   }
 
   /// Whether the value is a transaction's list of micro-operations, such as `[[:append 1 2] [:r 1 nil]]`.
