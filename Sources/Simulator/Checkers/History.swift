@@ -17,6 +17,7 @@ package struct History: Equatable, Sendable {
 
   /// The fields of a file that we don't read, and in which its operations without a key differ.
   package internal(set) var unreadFields: [UnreadField] = []
+  var keyHomes: KeyHomes = KeyHomes()
 
   package init(_ calls: [Call] = [], processes: [String] = []) {
     self.calls = calls

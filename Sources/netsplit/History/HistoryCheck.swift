@@ -12,26 +12,19 @@ struct HistoryCheck {
   ///
   /// - Parameters:
   ///   - initial: Each key's value before the first write, or nil if the user didn't specify one.
-  ///   - independent: Whether the user said that each value is a `[key value]` pair (`--independent`).
-  /// - Throws: A `Diagnostic` for the first line that can't be read, or that the model doesn't support.
+  ///   - independent: Whether the parser has already split each `[key value]` pair (`--independent`).
+  /// - Throws: A `Diagnostic` for the first operation that the model doesn't support.
   init(
-    _ text: String, _ specification: HistorySpecification, initial: Value?, independent: Bool,
+    _ history: History, _ specification: HistorySpecification, initial: Value?, independent: Bool,
     within bounds: Bounds
   ) throws(Diagnostic) {
-    func read(asPairs: Bool) throws(Diagnostic) -> History {
-      try HistoryText.read(
-        text, hasIndependentKeys: asPairs, detectsTransactions: specification.isTransactional)
-    }
-    let history: History = try read(asPairs: independent)
     self.history = history
     guard !history.calls.isEmpty else {
       report = Report(.unknown, unknownReason: "the history has no operations, so there's nothing to check")
       return
     }
     if !independent, let (keyedHistory, evidenceIndex) = history.withIndependentKeys {
-      // Only a parser that knows the keys can tell whether one of them is in two tables.
-      self.history =
-        history.unreadFields.contains(where: \.isNamespace) ? try read(asPairs: true) : keyedHistory
+      self.history = keyedHistory
       let call = history.calls[evidenceIndex]
       let location = call.line.map { " in line \($0)" } ?? ""
       notes.append(
@@ -82,12 +75,12 @@ struct HistoryCheck {
 
   /// Why we can't tell which operations are on the same object, or nil if we can.
   private var doubtAboutKeys: String? {
-    let hasKeys: Bool = history.calls.allSatisfy { $0.key != nil }
-    if hasKeys, let field = history.unreadFields.first(where: \.isNamespace) {
+    if let field = history.fieldThatSplitsKey {
       return
         "operations on one key differ in \(quotedForMessage(field.name)), which netsplit doesn't read (see "
         + "line \(field.line)); move it into the \"key\", or remove it if it doesn't name the object"
     }
+    let hasKeys: Bool = history.calls.allSatisfy { $0.key != nil }
     guard let field = history.unreadFields.first, !hasKeys else { return nil }
     let names: [String] = history.unreadFields.map { quotedForMessage($0.name) }
     return
@@ -163,7 +156,7 @@ struct HistoryCheck {
     case .monotonicReads: return follows(reads, reads, onOneKey: true) ? nil : "read a key twice"
     case .monotonicWrites where !follows(writes, writes): return "wrote twice"
     case .writesFollowReads where !follows(writes, reads): return "wrote after reading"
-    // It takes two reads to see the order of two writes.
+    // A client can see two writes out of order only by reading twice.
     case .monotonicWrites, .writesFollowReads: return follows(reads, reads) ? nil : "read twice"
     default: return nil
     }

@@ -114,8 +114,10 @@ struct HistoryCommand: ParsableCommand {
       // parsing.
       let outcome = result(by: .now() + .seconds(seconds) + Self.gracePeriod) { [bounds, independent] in
         Result { () throws(Diagnostic) -> (Verdict, HistoryReport) in
+          let history = try HistoryText.read(
+            text, hasIndependentKeys: independent, detectsTransactions: specification.isTransactional)
           let check = try HistoryCheck(
-            text, specification, initial: initial, independent: independent, within: bounds)
+            history, specification, initial: initial, independent: independent, within: bounds)
           return (check.report.verdict, HistoryReport(file: name, check, specification))
         }
       }

@@ -88,6 +88,7 @@ import Testing
   @Test(arguments: [
     (#","tenant":"a""#, #","tenant":"b""#, 2), (#","table":"a""#, "", 2), ("", #","table":"a""#, 2),
     (#"/"table":"a""#, "", 2), (#"/"table":"a""#, #"/"table":"a""#, 0), (#","id":1"#, #","id":2"#, 0),
+    (#","table":"a""#, #"/"table":"a""#, 0), (#","table":"a""#, #"/"table":"b""#, 2),
   ])
   func `a key's operations have to agree on where it's kept`(first: String, second: String, status: Int)
     throws

@@ -129,6 +129,7 @@ struct HistoryBuilder {
           + "or give each client its own process")
     }
     pendingCalls[process] = history.calls.count
+    history.keyHomes.add(event, toCall: history.calls.count)
     var call = Call(
       process: process, function, key: event.key, input: event.value ?? .none, outcome: .unknown,
       invoked: nextPosition, returned: nil, line: event.line)
@@ -164,6 +165,8 @@ struct HistoryBuilder {
           + "\(describeInvocation(of: index)) with \(invocationKey)")
     }
     pendingCalls[process] = nil
+    // A failure's own fields describe the failure.
+    if event.kind != .fail { history.keyHomes.add(event, toCall: index) }
     let hasEnded = event.kind != .info || event.hasEnded
     switch event.kind {
     case .invoke, .info: break
