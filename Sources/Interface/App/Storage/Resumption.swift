@@ -20,7 +20,8 @@ struct Resumption: Sendable {
   ) {
     var recording: Recording = recording
     if recording.runNotes.contains(where: { $0.time(in: run) == nil }) {
-      // The others stay behind, since nothing could ever bring them back on the screen.
+      // A note that no undo or redo leads to stays behind. Nobody could see it to delete it, and it would
+      // travel in every later recording.
       let aside: AsideRuns = AsideRuns(json: recording.asideNote, beside: run)
       let versions: [Run] = ([run] + aside.runs).flatMap(\.versions)
       recording.runNotes.removeAll { note in !versions.contains { note.time(in: $0) != nil } }

@@ -91,6 +91,20 @@ struct SittingWalk {
       }
     }
     type(pick(lines))
+    try forgetNotesLeftBehind()
+  }
+
+  /// A note that only retyping its moves brings back stays in the earlier recording. One that undo or redo
+  /// brings back has to come along, so only a new move excuses a missing note.
+  private func forgetNotesLeftBehind() throws {
+    let (play, carried) = (try stayer.play, try leaver.play.controller.notebook.notes.map(\.text))
+    let notes = play.controller.notebook.notes
+    let kept = notes.filter { carried.contains($0.text) || $0.time(in: play.session.run) == nil }
+    guard kept != notes else { return }
+    _ = stayer.app.updatePlay {
+      $0.setNotes(kept)
+      return []
+    }
   }
 
   private mutating func seek() throws {
