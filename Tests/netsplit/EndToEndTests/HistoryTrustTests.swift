@@ -97,6 +97,17 @@ import Testing
     #expect(result.exitCode == Int32(status), "\(result.output)\(result.errors)")
   }
 
+  @Test(arguments: [
+    (#"write 8 info "key":1"#, 2), (#"write 8 info "key":1,"table":"a""#, 0), (#"write 8 fail "key":1"#, 0),
+    (#"cas [7,8] fail "key":1"#, 2), (#"cas [7,8] fail "key":1/"table":"b""#, 2),
+    (#"cas [7,8] fail "key":1/"table":"a""#, 1), (#"write 7 ok "key":1,"table":"a","db":null"#, 0),
+  ])
+  func `an operation that may have mattered needs its table too`(operation: String, status: Int) throws {
+    let operations = [#"write 7 ok "key":1,"table":"a""#, operation, #"read 7 ok "key":1,"table":"a""#]
+    let result = try check(operations, model: "etcd-register")
+    #expect(result.exitCode == Int32(status), "\(result.output)\(result.errors)")
+  }
+
   @Test func `keys that each have a table of their own still get a verdict`() throws {
     let result = try check([
       #"write 7 ok "key":1,"table":"a""#, #"write 8 ok "key":2,"table":"b""#,

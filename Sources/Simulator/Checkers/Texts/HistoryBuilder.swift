@@ -165,8 +165,7 @@ struct HistoryBuilder {
           + "\(describeInvocation(of: index)) with \(invocationKey)")
     }
     pendingCalls[process] = nil
-    // A failure's own fields describe the failure.
-    if event.kind != .fail { history.keyHomes.add(event, toCall: index) }
+    history.keyHomes.add(event, toCall: index)
     let hasEnded = event.kind != .info || event.hasEnded
     switch event.kind {
     case .invoke, .info: break

@@ -14,6 +14,7 @@ struct KeyHomes: Equatable, Sendable {
 
   mutating func add(_ event: HistoryEvent, toCall index: Int) {
     for (name, field) in event.otherFields where Self.fieldNames.contains(name.lowercased()) {
+      guard field.value != .none else { continue }
       homes[index, default: [:]][name, default: []].insert(field.value)
     }
   }
@@ -23,8 +24,9 @@ struct KeyHomes: Equatable, Sendable {
     guard !homes.isEmpty else { return nil }
     var homesByKey: [Value: Home] = [:]
     for (index, call) in calls.enumerated() {
-      // If only the responses name a table, an operation that didn't succeed has none.
-      guard let key = call.key, let home = homes[index] ?? (call.outcome == .ok ? [:] : nil) else { continue }
+      // What failed had no effect in any table, but a cas that fails has still seen a value.
+      guard let key = call.key, call.outcome != .fail || call.function == "cas" else { continue }
+      let home: Home = homes[index] ?? [:]
       let earlier: Home = homesByKey.updateValue(home, forKey: key) ?? home
       let names: [String] = (Array(home.keys) + earlier.keys).filter {
         home[$0] != earlier[$0] || home[$0]?.count != 1
