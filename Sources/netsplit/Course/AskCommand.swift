@@ -15,9 +15,9 @@ struct AskCommand: ParsableCommand {
       For example:
         netsplit ask why does raft need a majority
 
-      It quotes the lessons, recaps, glossary, examples and manuals, including your own lessons. Put the \
-      question in double quotes if it has an apostrophe or a question mark. The exit status is 1 if nothing \
-      matches.
+      It answers questions about distributed systems, by quoting the course and your own lessons. For \
+      netsplit itself, see `netsplit help topics`. Put the question in double quotes if it has an \
+      apostrophe or a question mark. The exit status is 1 if nothing matches.
       """)
 
   @Argument(help: "A question or a topic.") var question: [String] = []

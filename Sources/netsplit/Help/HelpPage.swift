@@ -16,8 +16,7 @@ enum HelpPage {
     let sections = Manual.sections.flatMap { title, names in
       ["", title.uppercased(), ""] + table(names.compactMap(Manual.named).map { ($0.name, $0.summary) })
     }
-    let opening = "Read a topic with `netsplit help TOPIC`, or search them all with `netsplit ask`."
-    return ([opening] + sections).joined(separator: "\n")
+    return (["Read a topic with `netsplit help TOPIC`."] + sections).joined(separator: "\n")
   }
 
   /// Lays out names and their descriptions. A long name gets a line of its own.

@@ -22,7 +22,7 @@ package struct CourseSearch: Sendable {
   package static let maxQuestionLength = 300
   /// How a question starts if it may be about using netsplit.
   package static let howToOpenings = ["how do i ", "how can i ", "how to ", "which key ", "what key "]
-  /// What gives away such a question wherever it comes.
+  /// What gives away such a question wherever it comes. Don't add more, since no list catches most of them.
   package static let productWords: [String] = [
     "netsplit", "recordings", "a recording", "my recording", "off recording", "my progress", "rebind",
   ]
