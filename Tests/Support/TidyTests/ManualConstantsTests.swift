@@ -6,18 +6,9 @@ import Testing
 @Suite struct ManualConstantsTests {
   /// For each manual, a constant as `File.name`, and the phrase that has its value in place of `#`.
   private static let quotations = [
-    "files": ["ExitStatus.cannotOpen": "exits with status #."],
-    "grading-labs": [
-      "Assignment.header": "```text\n#\n", "LabWorker.maxGigabytes": "get # GB of memory",
-      "LabWorker.maxTasks": ", # processes", "LabWorkerProcess.maxMinutesPerStep": "and # minutes per stage",
-      "Sandbox.maxDiskGigabytes": ", # GB of disk",
-    ],
+    "grading-labs": ["Assignment.header": "```text\n#\n"],
     "histories": ["ExitStatus.checkFailed": "not ok (#)", "ExitStatus.unknown": "unknown (#)"],
-    "hosting": [
-      "Caddyfile.screenReaderQuery": "`/?#`, or add `&#`", "HostingLog.maxKilobytes": "reaches # KB",
-      "StudentTerminal.maxConnections": "than # connections",
-      "StudentTerminal.maxMegabytes": "needs more than # MB",
-    ],
+    "hosting": ["Caddyfile.screenReaderQuery": "`/?#`, or add `&#`"],
     "labs": ["TestPlan.quietPeriod": "get # s of quiet", "TrialShrinker.maxRuns": "up to # runs"],
     "limits": [
       "TextFile.maxBytes": "text file | # MiB", "TypedFile.maxLineBytes": "# bytes in a line",
@@ -40,17 +31,20 @@ import Testing
       "Assignment.maxPoints": "# points", "Submission.maxBytes": "submission | # MiB",
       "Submission.maxItemCount": "# items", "LabWorker.maxGigabytes": "lab | # GB",
       "LabWorker.maxTasks": "# processes and", "HostedSeat.maxFileMegabytes": "# MB in a file",
+      "LabWorkerProcess.maxMinutesPerStep": "# minutes for a", "Sandbox.maxDiskGigabytes": ", # GB of disk",
+      "StudentTerminal.maxConnections": "| # connections",
+      "StudentTerminal.maxMegabytes": "connections, and # MB",
     ],
     "on-call": ["Shift.timeLimit": "have # simulated seconds"],
-    "plain": ["ExitStatus.noTerminal": "with status # if", "PlainText.comfortableWidth": "most # columns"],
+    "plain": ["PlainText.comfortableWidth": "most # columns"],
     "playing": ["FreePlayScenario.maxOffsetMilliseconds": "1 to # ms"],
     "presenting": ["RunNote.maxLength": "up to # characters"],
-    "replay": ["Truncation.maxOutputBytes": "Up to # MiB"],
     "scenarios": ["LessonLimits.maxPauseMessageLength": "up to # characters"],
     "teaching": [
       "Assignment.defaultPoints": "is # points", "Assignment.header": "```text\n#\n",
       "GradingWorker.maxGigabytes": "exceeds # GB",
     ],
+    "troubleshooting": ["ExitStatus.cannotOpen": "saved (status #)", "ExitStatus.noTerminal": "or status #"],
   ]
 
   @Test func `the manuals quote the current values`() throws {

@@ -1,4 +1,6 @@
 import App
+import Checkers
+import Export
 import Foundation
 import Lessons
 import Sampling
@@ -34,11 +36,12 @@ import Testing
   /// Released messages and handouts name these topics, so each has to keep its subject.
   @Test(arguments: [
     ("keys", "undo"), ("commands", "freeze n2"), ("terminals", "NO_COLOR"), ("files", "XDG_STATE_HOME"),
-    ("export", "mermaid"), ("scenarios", "expect at"), ("testing", "netsplit chaos"),
+    ("export", "netsplit export"), ("scenarios", "expect at"), ("testing", "netsplit chaos"),
     ("histories", "cas-register"), ("nodes", "init_ok"), ("teaching", "netsplit grade"),
     ("hosting", "netsplit host"), ("lesson", "front matter"), ("replay", "take over"),
     ("hunting", "netsplit hunt"), ("sweeping", "netsplit sweep"), ("limits", "16 MiB"),
-    ("continue", "netsplit continue"),
+    ("continue", "netsplit continue"), ("typing", "letter case"), ("upgrading", "git pull"),
+    ("subcommands", "netsplit help --all"),
   ])
   func `a topic that people know keeps working`(_ topic: String, _ subject: String) throws {
     #expect(try help(topic).contains(subject))
@@ -89,13 +92,6 @@ import Testing
     for row in CoreKeys.table { #expect(keys.contains("\(row.keys) \(row.meaning)")) }
   }
 
-  @Test func `the commands topic covers the whole command table`() throws {
-    let commands = try help("commands")
-    for example in CommandTable.bindings.map(\.command) where !example.isEmpty {
-      #expect(commands.contains(" \(example) "), "\(example)")
-    }
-  }
-
   @Test func `the subcommands topic lists every exit status`() throws {
     let exitStatuses = try #require(help("subcommands").split(separator: "EXIT STATUS").last)
     for status in ["0", "1", "2", "64", "65", "66", "69", "70"] {
@@ -103,18 +99,13 @@ import Testing
     }
   }
 
-  @Test func `the histories topic lists every model and consistency level`() throws {
-    let histories = try help("histories")
-    func choices(_ arguments: String...) throws -> [Substring] {
-      let errors = try Program().run(["history", "check", "x"] + arguments).errors
-      let list = try #require(errors.firstMatch(of: #/expected one of ([a-z, -]+)/#)?.output.1)
-      return list.split(separator: ", ").map { $0.prefix { $0 != "\n" } }
-    }
-    let names =
-      try choices("--model", "?") + choices("--model", "register", "--consistency", "?")
-      + choices("--model", "list-append", "--consistency", "?")
-    #expect(names.count > 12)
-    for name in names { #expect(histories.contains(name), "\(name)") }
+  /// The manual sends its readers to `--help` for these.
+  @Test func `a subcommand's help lists every export format and consistency level`() throws {
+    let export: String = try Program().run("export", "--help").output
+    for format in ExportFormat.allCases { #expect(export.contains("  \(format.rawValue): ")) }
+    let history: String = try Program().run("history", "check", "--help").output
+    let levels: [String] = Consistency.allCases.map(\.rawValue) + IsolationLevel.allCases.map(\.rawValue)
+    for level in levels { #expect(history.contains(level), "\(level)") }
   }
 
   @Test func `the files topic lists every saved file and setting`() throws {
@@ -127,13 +118,6 @@ import Testing
     }
     for name in ["speed", "glyphs", "theme", "motion", "mouse", "stamps"] {
       #expect(files.contains(" \(name) "), "\(name)")
-    }
-  }
-
-  @Test func `the terminals topic covers themes, glyphs and plain mode`() throws {
-    let terminals = try help("terminals")
-    for phrase in ["dark, light, mono", "braille, plain, ascii", "NO_COLOR", "--plain", "set mouse off"] {
-      #expect(terminals.contains(phrase), "\(phrase)")
     }
   }
 

@@ -34,16 +34,15 @@ package struct Manual: Sendable {
     ("Experimenting", ["hunting", "sweeping", "scenarios", "testing", "histories"]),
     ("Writing your own nodes", ["labs", "nodes", "raft-nodes", "isolation"]),
     ("Teaching", ["teaching", "defending", "grading-labs", "hosting", "lesson"]),
-    (
-      "Setting up",
-      [
-        "installing", "upgrading", "troubleshooting", "files", "typing", "terminals", "plain", "subcommands",
-        "limits",
-      ]
-    ),
+    ("Setting up", ["installing", "troubleshooting", "files", "terminals", "plain", "limits"]),
   ]
 
   package static let names: [String] = sections.flatMap(\.names)
+
+  /// The page that took in each former topic, since handouts and older messages still name those.
+  private static let successors: [String: String] = [
+    "subcommands": "limits", "typing": "scenarios", "upgrading": "installing",
+  ]
 
   package static let all = names.compactMap(named)
 
@@ -55,9 +54,10 @@ package struct Manual: Sendable {
   /// Everything below the title.
   package private(set) var blocks: [Block] = []
 
-  /// Returns a built-in manual, or nil if none has this name.
-  package static func named(_ name: String) -> Manual? {
-    LessonTexts.text(at: "\(folder)/\(name).md").map { text in
+  /// Returns a built-in manual by its name or a former one, or nil if there's none.
+  package static func named(_ topic: String) -> Manual? {
+    let name: String = successors[topic] ?? topic
+    return LessonTexts.text(at: "\(folder)/\(name).md").map { text in
       Manual(name: name, parsing: text) { LessonTexts.text(at: "\(folder)/\($0)") }
     }
   }

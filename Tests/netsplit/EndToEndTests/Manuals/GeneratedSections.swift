@@ -1,10 +1,8 @@
 import App
-import Checkers
 import Conditions
 import Console
 import Documents
 import Engine
-import Export
 import Lessons
 import Maelstrom
 import NodeRunner
@@ -32,8 +30,8 @@ enum GeneratedSections {
 
       <!-- ManualFilesTests generates this file from the pages' summaries. -->
 
-      These pages are also built in. `netsplit help topics` lists them, `netsplit help keys` prints \
-      [keys.md](keys.md), and `netsplit ask how do I rewind` searches them.
+      These pages are also built in. `netsplit help topics` lists them, and `netsplit help keys` prints \
+      [keys.md](keys.md).
       """
     let sections = Manual.sections.map { title, names in
       let rows: Rows = names.compactMap(Manual.named).map { ["[\($0.title)](\($0.name).md)", $0.summary] }
@@ -72,14 +70,11 @@ enum GeneratedSections {
       [$0.keys.split(separator: " ").map(code).joined(separator: " "), $0.meaning]
     }
     let moves = examples(ofCommands: CommandText.commandNames) { !isSetting($0) }
-    let others = examples(ofCommands: CommandTable.names + ["set"]) { $0.first != "set" || isSetting($0) }
+    // The palette lists the views, and `keys.md` has whatever a key does by itself.
+    let others: Rows = examples(ofCommands: CommandTable.names) { $0.first != "view" }.filter(needsTyping)
     let settings: Rows = Setting.names.map {
       [code($0), "\(Setting.purpose(of: $0)): \(Setting.values(of: $0).joined(separator: ", "))"]
     }
-    let appearance: Rows = [
-      [code("--glyphs LEVEL"), GlyphLevel.allCases.map(\.rawValue).joined(separator: ", ")],
-      [code("--theme NAME"), Palette.Name.allCases.map(\.rawValue).joined(separator: ", ")],
-    ]
     return [
       "keys": table(["Key", "What it does"], keys),
       "moves": table(["Command", "What it does"], moves),
@@ -87,7 +82,6 @@ enum GeneratedSections {
       "markers": table(
         ["Marker", "Meaning"], TimelinePane.markerHelp.map { [code($0.symbol), $0.meaning] }),
       "settings": table(["Setting", "Purpose and values"], settings),
-      "appearance": table(["Option", "Values"], appearance),
     ]
   }
 
@@ -95,36 +89,17 @@ enum GeneratedSections {
     let statuses = [[code("0"), "success"]] + rows(\ExitStatus.summary)
     return [
       "saved files": table(["Name", "Contents"], rows(\UserFiles.StateItem.summary)),
-      "formats": table(["Format", "What you get"], rows(\ExportFormat.summary)),
-      "subcommands": subcommands,
       "exit statuses": table(["Status", "Meaning"], statuses),
-      "isolation levels": list(IsolationLevel.allCases.map { code($0.rawValue) }),
     ]
-  }
-
-  /// A table for each group in `netsplit help --all`.
-  private static var subcommands: String {
-    let help = ((try? Program().run("help", "--all").output) ?? "").replacing(#/\n {10,}/#, with: " ")
-    return help.matches(of: #/([A-Z]+) SUBCOMMANDS:\n((?:  .+\n)+)/#).map { group in
-      let rows: Rows = group.2.matches(of: #/(?m)^  ([a-z-]+)(?: \(default\))? +(.+)$/#).map {
-        [code($0.1), String($0.2)]
-      }
-      return "## \(group.1.prefix(1))\(group.1.dropFirst().lowercased())\n\n"
-        + table(["Subcommand", "What it does"], rows)
-    }.joined(separator: "\n\n")
   }
 
   private static var nodes: [String: String] {
     let errors = rows { (error: ErrorCode) in error.name + (error.isDefinite ? "" : " (indefinite)") }
-    var sections = [
+    return [
       "error codes": table(["Code", "Name"], errors),
       "nemeses": table(["Fault", "What it does"], rows(\Nemesis.summary)),
       "schedules": table(["Schedule", "What it does"], rows(\Schedule.summary)),
     ]
-    for workload in Workload.allCases {
-      sections["workload \(workload.rawValue)"] = "### \(workload.rawValue)\n\n\(workload.summary)"
-    }
-    return sections
   }
 
   private static var lessonFormat: [String: String] {
@@ -167,6 +142,9 @@ enum GeneratedSections {
     }
   }
 
+  /// Whether a row from `examples` has a command with arguments, or with no shortcut key.
+  private static func needsTyping(_ row: [String]) -> Bool { row[0].contains(" ") || !row[1].hasSuffix("`)") }
+
   /// Whether the command changes one of netsplit's own settings, as opposed to a simulated system's.
   private static func isSetting(_ words: [Substring]) -> Bool {
     words.first == "set" && words.count > 1 && Setting.names.contains(String(words[1]))
@@ -179,8 +157,6 @@ enum GeneratedSections {
   }
 
   private static func code(_ text: some StringProtocol) -> String { "`\(text)`" }
-
-  private static func list(_ items: [String]) -> String { items.map { "- " + $0 }.joined(separator: "\n") }
 
   private static func table(_ header: [String], _ rows: Rows) -> String {
     func line(_ cells: [String]) -> String {

@@ -1,6 +1,6 @@
-import Checkers
 import Foundation
 import Lessons
+import Maelstrom
 import TestSupport
 import Testing
 
@@ -53,17 +53,10 @@ import Testing
     #expect(!shown.isEmpty && shown == Set(files.map { "pictures/" + $0 }))
   }
 
-  @Test func `the histories manual has the checker's models and guarantees`() throws {
-    func rows(under title: String) throws -> [[String]] {
-      try Manual(name: "histories", parsing: text(of: "histories")).blocks.flatMap { block -> [[String]] in
-        guard case .table(let header, let rows) = block, header.first == title else { return [] }
-        return rows.map { $0.map { $0.replacing("`", with: "") } }
-      }
-    }
-    #expect(try rows(under: "Guarantee").map(\.first) == Consistency.allCases.map(\.rawValue))
-    let help = try Program().run("help", "history", "check").output.filter { !$0.isWhitespace }
-    let models = try rows(under: "Model").joined().joined().filter { !$0.isWhitespace }
-    #expect(help.contains("Models:\(models)Values"), "Copy the models from `netsplit help history check`.")
+  @Test func `the protocol's page has every workload`() throws {
+    let page: String = try text(of: "nodes")
+    let names: [String] = Workload.allCases.map(\.rawValue)
+    #expect(names.filter { !page.contains("`\($0)`") } == [])
   }
 
   @Test func `markup inside a fence or a cell is only text`() {
