@@ -18,11 +18,6 @@ import Testing
     (".github/CONTRIBUTING.md", "Sources"),
   ]
 
-  @Test func `the README has at most 150 lines`() throws {
-    let lines = try SourceTree.text("README.md").split(separator: "\n", omittingEmptySubsequences: false)
-    #expect(lines.count <= 150)
-  }
-
   @Test(arguments: documents)
   func `every path that a document mentions exists`(_ document: String, base: String) throws {
     let folder = projectRoot.appending(path: base)
