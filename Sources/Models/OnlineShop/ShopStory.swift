@@ -51,6 +51,9 @@ extension Shop: Narrated {
     HarmCheck(.twice, "An order is charged twice", concern: "no order is charged twice"),
     HarmCheck(.lost, exposedBy: "replication async", "failover auto"),
     HarmCheck(.stale, remedy: Remedy(Cache.leasing)),
+    HarmCheck(
+      .own("late_fill"), "A late fill caches an old price", concern: "no fill undoes an invalidation",
+      exposedBy: "leases off"),
     HarmCheck(.down, "Shoppers get errors"),
   ]
 

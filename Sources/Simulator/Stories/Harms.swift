@@ -83,9 +83,9 @@ extension World {
     }
     switch harm.historyGuarantee.flatMap(violation)?.cause {
     case .lostWrite(let write, _):
+      let subject: String = name(write.client) == "you" ? "You were" : "\(name(write.client)) was"
       return Symptom(
-        fact: "\(name(write.client)) was told that \(write.quotedInput) was saved, but it was lost.",
-        about: [write.client])
+        fact: "\(subject) told that \(write.quotedInput) was saved, but it was lost.", about: [write.client])
     case .staleRead(let read, _, _):
       return Symptom(fact: RequestSentence(read, in: self).staleRead, about: [read.client])
     default: return nil

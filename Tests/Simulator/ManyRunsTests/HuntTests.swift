@@ -126,8 +126,13 @@ import Testing
   }
 
   @Test(.long) func `a fault outlasts a key's lifetime, or else the cell says how long it was`() throws {
-    let comparison = try HuntComparison(design("rpc"), varying: "key_ttl", over: "45s,3h").finished()
+    let comparison = try HuntComparison(design("rpc"), varying: "key_ttl", over: "45s,48h").finished()
     #expect(comparison.table.rows[0].cells.map(\.text) == ["a freeze", "none in faults of up to 121 s"])
+  }
+
+  @Test func `a long lifetime is compared with ones that a fault can outlast`() throws {
+    let values = try HuntComparison(design("rpc"), varying: "key_ttl").values
+    #expect(values == [1, 60, 86_400].map { .time(.seconds($0)) })
   }
 
   @Test func `a state only counts once it has lasted, and a repair isn't a safeguard`() throws {
@@ -182,13 +187,13 @@ import Testing
   }
 
   @Test(.long) func `raft's lost write takes just one partition and one disk`() throws {
-    #expect(try hunt("raft").breaks(of: .lost).first?.cause.text == "a partition + a disk")
+    #expect(try hunt("raft").breaks(of: .lost).first?.cause.text == "a partition + a lost disk")
   }
 
   @Test func `a lost disk goes in the second column, even where it breaks a promise`() throws {
     let hunt = try hunt("kafka", ["min_insync 1"], budget: 50_000)
     let cells = try #require(hunt.table.rows.first { $0.harm == .lost }).cells
-    #expect(cells.map(\.text) == ["none found", "a partition + a disk"] && cells[1].tone == .broken)
+    #expect(cells.map(\.text) == ["none found", "a partition + a lost disk"] && cells[1].tone == .broken)
     #expect(hunt.brokenPromise(inPass: 0)?.safeguard?.settings == ["min_insync 2"])
     #expect(!hunt.isChecked(.stale) && !hunt.table.rows.contains { $0.harm == .stale })
   }
@@ -201,7 +206,7 @@ import Testing
 
   @Test func `a wrong clock doesn't hide what lost disks can do`() throws {
     let causes = try hunt("quorum-kv", ["w 1", "r 3"], budget: 60_000).breaks(of: .lost).map(\.cause.text)
-    #expect(causes == ["a partition + a disk", "a wrong clock"])
+    #expect(causes == ["a partition + a lost disk", "a wrong clock"])
   }
 
   @Test func `every disk is only wiped on request, unless there's just one`() throws {

@@ -42,6 +42,7 @@ import Testing
     Design("primary-backup", "mode sync", allows: [.down: 1], prevents: [.lost, .stale]),
     Design("primary-backup", "mode async", allows: [.lost: 1, .stale: 1, .down: 1]),
     Design("replicated-kv", "reads own", allows: [.down: 1, .stale: 1]),
+    Design("replicated-kv", "ack at_once", allows: [.stale: 0]),
     Design("replicated-kv", "reads leader", allows: [.down: 1], prevents: [.stale]),
     Design("replicated-register", "mode majority", allows: [.stale: 2], prevents: [.down]),
     Design("raft", "reads confirmed", "check_quorum on", prevents: [.lost, .stale, .twice, .down]),
@@ -69,7 +70,7 @@ import Testing
   ]
 
   private static let quick = [
-    "kafka, min_insync 1", "forum, token off", "crdt, type counter", "rpc, dedupe off",
+    "kafka, min_insync 1", "forum, token off", "crdt, type counter", "replicated-kv, ack at_once",
   ]
 
   private func check(_ design: Design, budget: Int) throws {

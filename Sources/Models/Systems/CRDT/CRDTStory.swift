@@ -51,14 +51,12 @@ extension CRDT: Narrated {
     lesson: "crdts")
 
   static let harms: [HarmCheck<Self>] = [
-    HarmCheck(
-      .lost, "A like or an item is lost", concern: "an item is lost", remedy: Remedy(addWins, lesson: "crdts")
-    ) {
+    HarmCheck(.lost, "A like or an item is lost", concern: "an item is lost") {
       miscount(in: $0) { $0 < 0 } ?? lostLikes(in: $0) ?? lostItem(in: $0)
     },
     HarmCheck(
       .overwritten, "A removal erases an add it never saw", concern: "an add is erased",
-      exposedBy: "type lww-set", remedy: Remedy(addWins, lesson: "crdts"), report: erasedAdd
+      exposedBy: "type lww-set", report: erasedAdd
     ).only { $0.type.isSet },
     HarmCheck(
       .stale,
@@ -69,7 +67,7 @@ extension CRDT: Narrated {
       remedy: Remedy(counterPerReplica, lesson: "crdts")
     ) {
       miscount(in: $0) { $0 > 0 }
-    },
+    }.only { !$0.type.isSet },
   ]
 
   static let concerns: [Concern<Self>] = [
@@ -85,8 +83,8 @@ extension CRDT: Narrated {
           + "forget its own count.",
         lesson: "crdts"),
       report: lostLikes),
-    .condition("an item is lost", .degraded, remedy: Remedy(lesson: "crdts"), report: lostItem),
-    .condition("an add is erased", .degraded, remedy: Remedy(lesson: "crdts"), report: erasedAdd),
+    .condition("an item is lost", .degraded, remedy: Remedy(addWins, lesson: "crdts"), report: lostItem),
+    .condition("an add is erased", .degraded, remedy: Remedy(addWins, lesson: "crdts"), report: erasedAdd),
     .condition(
       "replicas diverge", .notable, lasting: .milliseconds(100),
       report: { $0.staleness($0.gaps(after: $0.recentLosses)) },

@@ -256,6 +256,9 @@ struct Aim {
     }
   }
 
+  /// Stalls each link that the request uses, so that a later request can overtake part of it.
+  var stalls: [Strike] { linkFaults.filter { $0.kinds == [.clog] && isAllowed($0) } }
+
   /// Strikes at every receiver of a broadcast: none of them gets it, or all of them restart afterward.
   private var broadcastFaults: [Strike] {
     let all = (support.deliveries + support.otherDeliveries).filter { !scope.roster.isClient($0.message.to) }

@@ -47,14 +47,11 @@ package struct Cause: Comparable, Sendable {
 
   func isAmong(_ kinds: [FaultKind]) -> Bool { faults.areAmong(kinds) }
 
-  /// The faults in words, such as "a partition + 2 disks".
+  /// The faults in words, such as "a partition + 2 lost disks".
   package var text: String {
     let counts: [(noun: String, count: Int)] =
-      Self.nouns.map { kind, noun in
-        let count: Int = kinds.count { $0 == kind }
-        // Beside other faults, a cell has no room for the whole noun.
-        return (kind == .wipe && count < faultCount ? "disk" : noun, count)
-      } + [("operator's request", requestCount)]
+      Self.nouns.map { kind, noun in (noun, kinds.count { $0 == kind }) }
+      + [("operator's request", requestCount)]
     let parts: [String] = counts.filter { $0.count > 0 }.map { noun, count in
       if count == 1 { return ("aeiou".contains(noun.prefix(1)) ? "an " : "a ") + noun }
       return counted(count, noun, plural: noun + (noun.hasSuffix("sh") ? "es" : "s"))

@@ -51,8 +51,15 @@ package struct HuntComparison: HarmSearch {
 
   private static func nearestValues(of variable: SweepVariable, in run: Run) -> [Value] {
     let world: any World = run.scenario.initialWorld
+    let current: Value = variable.value(in: world, of: run.scenario)
+    // No fault outlasts a lifetime's neighbors either, so they would all get the same answer.
+    if case .time(let time) = current, time > HuntScope.maxLifetime * 10,
+      let shorter = try? variable.parseValues("1s, 60s", in: run.scenario)
+    {
+      return shorter + [current]
+    }
     let all: [Value] = variable.suggestedValues(in: world, of: run)
-    let own: Int = all.firstIndex(of: variable.value(in: world, of: run.scenario)) ?? 0
+    let own: Int = all.firstIndex(of: current) ?? 0
     return Array(all.dropFirst(max(0, min(own - maxValues / 2, all.count - maxValues))).prefix(maxValues))
   }
 
@@ -89,8 +96,9 @@ package struct HuntComparison: HarmSearch {
       title: hunts[0].title(omitting: variable.name), headings: [variable.label] + labels,
       rows: rows.isEmpty
         ? [] : rows + [latencies(ofReads: false), latencies(ofReads: true)].compactMap(\.self),
-      notes: (hunts[0].passes.count > 1 ? ["Each column may use any fault, even a lost disk."] : [])
-        + note(onTiesAmong: rows, labels: labels) + limits.uniqued()
+      notes: note(onTiesAmong: rows, labels: labels)
+        + (hunts[0].passes.count > 1 ? ["Each column may use any fault, even a lost disk."] : [])
+        + limits.uniqued()
         + obstacles.uniqued() + hunts[0].note(onSettingsBesides: variable.name))
   }
 

@@ -45,7 +45,7 @@ struct HuntPlan: Sendable {
     guard kinds.known == nil else { return }
     let takeover: Probe? = writer.updates.first.map { writer.takeover($0) }
     let late: Probe? = scope.judge.states.isEmpty ? nil : writer.updates.first.map(writer.longOutage)
-    let probes: [Probe?] = [mainProbe] + raceProbes + [takeover, writer.traffic, late]
+    let probes: [Probe?] = [mainProbe] + raceProbes + [takeover, writer.traffic, late, writer.shortcut]
     calmRuns = probes.compactMap(\.self).map { HuntRun(probe: $0) }[...]
   }
 
@@ -136,7 +136,10 @@ struct HuntPlan: Sendable {
     case .revisits:
       guard scope.judge.canJudge(.stale) else { return [] }
       return runs(of: writer.revisit(update, aimingAt: 110), \.outages).prefix(1)
-        + runs(of: writer.revisit(update, aimingAt: 100)) { $0.lags + $0.singles }
+        + Self.interleaved([
+          runs(of: writer.revisit(update, aimingAt: 100)) { $0.lags + $0.singles },
+          runs(of: writer.revisit(update, aimingAt: 80), \.stalls),
+        ])
     case .sequels:
       return Self.interleaved(
         writer.updates.dropFirst().map { runs(of: writer.sequel(to: update, $0), \.lapses) })

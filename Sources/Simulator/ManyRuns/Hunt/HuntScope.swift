@@ -44,7 +44,7 @@ struct HuntScope: Sendable {
   /// In a larger system, most servers have other jobs than answering clients.
   private static let maxDirectServers: Int = 7
   /// No fault lasts much longer than this, even to outlast a setting.
-  private static let maxLifetime: Duration = .seconds(120)
+  static let maxLifetime: Duration = .seconds(120)
 
   init(_ scenario: Scenario, allowsWipingAll: Bool) {
     var base = scenario
@@ -191,11 +191,11 @@ struct HuntScope: Sendable {
     let settings: [Command] = judge.safeguards(against: harm, in: world).flatMap { $0.commands(in: world) }
     return world.parameters.filter { setting in
       settings.contains {
-        guard case .set(setting.name, .time(let safe)) = $0, case .time(let own) = setting.value else {
-          return false
-        }
+        guard case .set(setting.name, .time(let safe)) = $0,
+          case .time(let usual)? = world.usualValue(of: setting.name)
+        else { return false }
         // One that can't be set to anything short is in the model's own calendar.
-        return own <= safe && setting.limits?.lowerBound ?? 0 <= Self.maxLifetime.inMicroseconds
+        return usual <= safe && setting.limits?.lowerBound ?? 0 <= Self.maxLifetime.inMicroseconds
       }
     }
   }

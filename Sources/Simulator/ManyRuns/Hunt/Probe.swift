@@ -91,7 +91,8 @@ struct ProbeWriter: Sendable {
 
   /// One client reads before its update, which warms any cache, twice after it, and just after the repair.
   ///
-  /// - Parameter target: When to strike, in hundredths of a beat. The update is at 100, and a read at 110.
+  /// - Parameter target: When to strike, in hundredths of a beat. The update is at 100, between reads at 80
+  ///   and 110.
   func revisit(_ update: RequestForm, aimingAt target: Int) -> Probe {
     var probe: Probe = Probe(targets: [scope.time(target)], repairTime: scope.time(150))
     probe.closingReads = reads(of: update, sender: 0)
@@ -129,6 +130,14 @@ struct ProbeWriter: Sendable {
     probe.requests = later.map { Timed(Position(time + scope.adaptationTime * 3 / 5), $0) }
     probe.promptReads = reads
     probe.closingReads = reads
+    return probe
+  }
+
+  /// An update is made at a server, so that no trip back to a client gives it time to spread.
+  var shortcut: Probe? {
+    guard let update = updates.first, let server = scope.directWriters.first else { return nil }
+    var probe: Probe = audit(of: update, at: scope.time(100))
+    probe.requests.insert(request(update.command(at: server, serial: 1), at: 100), at: 0)
     return probe
   }
 
