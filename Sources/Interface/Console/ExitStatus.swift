@@ -12,7 +12,7 @@ package enum ExitStatus: Int32, CaseIterable {
   case noTerminal = 69
   case internalError = 70
 
-  /// What the status means, as shown by `netsplit help subcommands`.
+  /// What the status means, as shown by `netsplit help limits`.
   package var summary: String {
     switch self {
     case .checkFailed: "a check failed, or a guarantee was violated"

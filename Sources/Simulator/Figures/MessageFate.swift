@@ -58,7 +58,7 @@ public struct FaultHistory {
   public func fate(of transit: Transit) -> MessageFate {
     guard let ending = transit.ending else { return fate(ofUndelivered: transit) }
     let name = transit.name
-    if ending.kind == .lost, let reason = world.traceView(ending.index).lossReason {
+    if let reason = ending.lossReason {
       return MessageFate(.lost(reason), by: cause(of: reason, for: name, before: ending.index))
     }
     if let move = lastMove(before: ending.index, where: { $0 == .corrupt(name) }) {
@@ -253,11 +253,13 @@ private struct FaultLog: Sendable {
   private(set) var moves: [TraceEntry] = []
   private(set) var outages: [FaultPeriod] = []
   private var landmarkCount: Int = 0
+  /// The outages that began before this record are final.
+  private var settledIndex: Int = 0
   private var tracker: FaultPeriodTracker = FaultPeriodTracker()
 
   mutating func update(to world: any WorldView) {
-    let hasGoneBack = world.landmarkCount < landmarkCount
-    if hasGoneBack {
+    if world.landmarkCount < landmarkCount {
+      settledIndex = 0
       moves.removeAll { $0.index >= world.traceCount }
       landmarkCount = world.landmarkCount
       tracker = FaultPeriodTracker()
@@ -270,12 +272,10 @@ private struct FaultLog: Sendable {
     moves += newMoves
     for move in newMoves { tracker.record(move, of: world) }
     landmarkCount = world.landmarkCount
-    // Only a timed freeze ends without a move.
-    let mayHaveThawed = outages.contains { outage in
-      guard case .freeze(_, let length?) = outage.cause.fault else { return false }
-      return outage.end == nil || outage.start + length >= world.now
-    }
-    if hasGoneBack || !newMoves.isEmpty || mayHaveThawed { outages = world.outages(among: tracker.periods) }
+    // A timed freeze ends without a move, so the recent outages can change even if there's none.
+    outages.removeSubrange(outages.partitioningIndex { $0.cause.index >= settledIndex }...)
+    outages += world.outages(among: tracker.periods(since: settledIndex))
+    settledIndex = tracker.settledIndex
   }
 }
 

@@ -48,12 +48,15 @@ struct CheckCommand: ParsableCommand {
         printError(problem)
         worstCode = ExitStatus.badInput.rawValue
       }
-      return try documents(at: path).map { (file: $0, order: order) }
+      let files: [String] = try documents(at: path)
+      // Telling what else a file might be is slow, and in a course's folder, Markdown is never anything else.
+      let areDocuments: Bool = isCourse && files.first.flatMap(HandoutCheck.of) == nil
+      return files.map { (file: $0, order: order, isDocument: areDocuments && $0.hasSuffix(".md")) }
     }
-    for (file, order) in checks {
+    for (file, order, isDocument) in checks {
       do {
-        let handout = HandoutCheck.of(file)
-        if handout == nil, ClassRoster.isRoster(file) {
+        let handout = isDocument ? nil : HandoutCheck.of(file)
+        if handout == nil, !isDocument, ClassRoster.isRoster(file) {
           try check(roster: file)
           continue
         }

@@ -2,6 +2,7 @@ import ArgumentParser
 import Console
 import Engine
 import Platform
+import Synchronization
 
 /// Finds the options on a command line that the parser would drop, or give to someone's program, in silence.
 struct OptionWords {
@@ -19,6 +20,9 @@ struct OptionWords {
     let command: Command
   }
 
+  /// Checking a lab asks about the same command for each of its stages.
+  private static let known: Mutex<[String: Description]> = Mutex([:])
+
   private let words: [String]
   private let declared: [Description.Argument]
 
@@ -30,8 +34,12 @@ struct OptionWords {
       declared = []
       return
     }
-    let json: Data = Data(command._dumpHelp().utf8)
-    declared = try JSONDecoder().decode(Description.self, from: json).command.arguments ?? []
+    declared = try Self.known.withLock { known in
+      let name: String = String(reflecting: command)
+      known[name] =
+        try known[name] ?? JSONDecoder().decode(Description.self, from: Data(command._dumpHelp().utf8))
+      return known[name]?.command.arguments ?? []
+    }
   }
 
   /// Throws a usage error for an option that has two different values, or the wrong kind of dash.

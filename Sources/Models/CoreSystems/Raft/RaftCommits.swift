@@ -13,7 +13,8 @@ struct RaftCommits<Request: RaftRequest>: Witness {
     }
   }
 
-  private var keys: Set<Key> = []
+  /// The entries that have been committed at each index. A safe run has one at each.
+  private var keys: PersistentArray<[Key]> = []
 
   /// The recently committed writes, in true time.
   private(set) var recentWrites = SlidingWindowCounter()
@@ -51,9 +52,10 @@ struct RaftCommits<Request: RaftRequest>: Witness {
     noteErasure(in: log, after: step)
     commitIndexes[raft.id.index] = raft.commitIndex
     var index = min(raft.commitIndex, log.count)
-    while index > log.compactedCount, case let key = Key(index, in: log), !keys.contains(key) {
-      keys.insert(key)
-      if key.serial != nil { recentWrites.record(step.time.microseconds) }
+    while keys.count <= index { keys.append([]) }
+    while index > log.compactedCount, !isCommitted(index, in: log) {
+      keys[index].append(Key(index, in: log))
+      if log[index].serial != nil { recentWrites.record(step.time.microseconds) }
       index -= 1
     }
   }
@@ -84,13 +86,17 @@ struct RaftCommits<Request: RaftRequest>: Witness {
     erasures.forget(on: node) { [keys] copy in
       if (first..<log.count + 1).contains(where: { WriteChips.Copy(log[$0]) == copy }) { return true }
       // A snapshot doesn't list its writes, so any committed one may be in it.
-      return index < log.compactedCount && keys.contains { $0.serial == copy.write }
+      return index < log.compactedCount && keys.joined().contains { $0.serial == copy.write }
     }
   }
 
   /// Returns how many of a log's entries are committed. They always come first.
   func count(in log: RaftLog<Request>) -> Int {
-    (log.compactedCount..<log.count).partitioningIndex { !keys.contains(Key($0 + 1, in: log)) }
+    (log.compactedCount..<log.count).partitioningIndex { !isCommitted($0 + 1, in: log) }
+  }
+
+  private func isCommitted(_ index: Int, in log: RaftLog<Request>) -> Bool {
+    index < keys.count && keys[index].contains(Key(index, in: log))
   }
 }
 

@@ -112,7 +112,7 @@ extension PrimaryBackup {
         if waitsForBackup { sendCheck(&io) }
         pending.append(PendingRequest(call: call, isRead: true, entryCount: disk.log.count, round: round))
       }
-      replyToCompletedRequests(&io)
+      if pending.last.map(isComplete) == true { replyToCompletedRequests(&io) }
       scheduleRetry(&io)
     }
 

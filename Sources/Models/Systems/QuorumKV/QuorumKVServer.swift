@@ -46,9 +46,11 @@ extension QuorumKV {
 
     let id: NodeID
     let nodes: [NodeID]
-    var settings: QuorumKV
+    var settings: QuorumKV { didSet { changed = Set(pending.indices) } }
     private(set) var disk: StampedDisk
     private(set) var pending: [PendingRequest] = []
+    /// The indices of the pending requests that may have just reached their quorums.
+    private var changed: Set<Int> = []
     /// The values that each peer hasn't acknowledged yet, indexed by node.
     private var unacknowledgedValues: [[StampedValue]]
     /// The last write to each key that this node acknowledged to a client.
@@ -105,6 +107,7 @@ extension QuorumKV {
           io.broadcast(.query(key: key, op: call.number), to: readTargets.filter { $0 != id })
         }
       }
+      changed.insert(pending.count - 1)
       replyToCompletedRequests(&io)
       scheduleRetry(&io)
     }
@@ -120,12 +123,7 @@ extension QuorumKV {
         io.send(.stored(value), to: sender)
       case .stored(let value):
         unacknowledgedValues[sender.index].remove(confirmed: value)
-        for index in pending.indices
-        where pending[index].effect == .write && pending[index].value.key == value.key {
-          if pending[index].value.stamp <= value.stamp {
-            pending[index].addResponder(sender, receipt: io.receipt)
-          }
-        }
+        recordWrite(value, storedBy: sender, receipt: io.receipt)
       }
       replyToCompletedRequests(&io)
     }
@@ -162,7 +160,8 @@ extension QuorumKV {
     }
 
     private mutating func replyToCompletedRequests(_ io: inout Effects<Self>) {
-      let completed = pending.filter(hasQuorum)
+      let completed = changed.sorted().map { pending[$0] }.filter(hasQuorum)
+      changed = []
       if completed.isEmpty { return }
       pending.removeAll { request in completed.contains { $0.call == request.call } }
       for request in completed {
@@ -188,6 +187,20 @@ extension QuorumKV {
         // The quorums may share just one replica, so the newest value wins even if it's outnumbered.
         if pending[index].value.stamp < value.stamp { pending[index].value = value }
         pending[index].addResponder(node, receipt: receipt)
+        changed.insert(index)
+      }
+    }
+
+    /// Storing a value confirms the earlier writes to its key too.
+    private mutating func recordWrite(_ value: StampedValue, storedBy node: NodeID, receipt: Receipt?) {
+      for index in pending.indices.reversed() {
+        let write: StampedValue = pending[index].value
+        guard pending[index].effect == .write, write.key == value.key, write.stamp <= value.stamp else {
+          continue
+        }
+        if pending[index].responders.contains(node) { break }
+        pending[index].addResponder(node, receipt: receipt)
+        changed.insert(index)
       }
     }
 

@@ -142,10 +142,12 @@ extension Core {
       default: nil
       }
     let (node, peer) = endpoints(of: record)
-    return TraceEvent(
+    var event = TraceEvent(
       index: index, time: Instant(microseconds: record.time), kind: TraceEntry.Kind(record.kind),
       node: node < 0 ? nil : NodeID(node), peer: peer < 0 ? nil : NodeID(peer), message: message,
       lamport: Int(trace.lamportTimestamps[index]))
+    if record.kind == .lost { event.lossReason = LossReason(rawValue: record.detail) ?? .random }
+    return event
   }
 
   /// Returns the endpoint that a record belongs to and, for a message, the other end. Each is -1 if absent.

@@ -39,12 +39,20 @@ package struct FaultLedger: Equatable, Sendable {
   }
 
   /// The faults, oldest first.
-  package private(set) var entries: [Entry] = []
+  package private(set) var entries: ChunkedArray<Entry> = ChunkedArray()
 
   /// The indices of the entries that have something left to repair.
   private var open: [Int] = []
 
+  private var lastMove: Int?
+
   package init() {}
+
+  /// How many of the first entries no later move can change.
+  var settledCount: Int { open.first ?? entries.count }
+
+  /// Compares two ledgers of the same run, without going through their entries.
+  package static func == (a: FaultLedger, b: FaultLedger) -> Bool { a.lastMove == b.lastMove }
 
   /// Records the next move, and returns whether it's a repair, as opposed to a fault.
   ///
@@ -53,6 +61,7 @@ package struct FaultLedger: Equatable, Sendable {
   package mutating func record(_ fault: Fault, as move: Int, at time: Instant, in network: any NetworkSource)
     -> Bool
   {
+    lastMove = move
     open = open.filter { entries[$0].isOpen(at: time) }
     let change = Change(fault, in: network)
     var isRepair = fault.kind.isRepair

@@ -71,7 +71,17 @@ package struct FaultPeriodTracker: Sendable {
 
   package init() {}
 
-  package var periods: [FaultPeriod] { zip(ledger.entries, causes).compactMap(FaultPeriod.init) }
+  package var periods: [FaultPeriod] { periods(since: 0) }
+
+  /// The trace index before which no fault's period can change anymore.
+  package var settledIndex: Int { (causes[ledger.settledCount...].first ?? causes.last)?.index ?? 0 }
+
+  /// Returns the periods of the faults from a trace index on.
+  package func periods(since record: Int) -> [FaultPeriod] {
+    causes.indices[causes.partitioningIndex { $0.index >= record }...].compactMap {
+      FaultPeriod(ledger.entries[$0], cause: causes[$0])
+    }
+  }
 
   package mutating func record(_ record: TraceEntry, of world: some WorldView) {
     // A change of delay or loss has no period, and is slow to record in a large network.

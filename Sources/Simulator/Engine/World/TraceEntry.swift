@@ -63,6 +63,9 @@ public struct TraceEvent: Equatable, Sendable {
   /// The Lamport timestamp, or 0 if the record doesn't tick a logical clock.
   public let lamport: Int
 
+  /// Why the message was lost, if it was.
+  public internal(set) var lossReason: LossReason?
+
   public init(
     index: Int, time: Instant, kind: TraceEntry.Kind, node: NodeID?, peer: NodeID?, message: MessageName?,
     lamport: Int

@@ -35,7 +35,7 @@ struct ReasonFinder {
   private let measurements: Measurements
   private let sampleInterval: Duration
 
-  /// The run's faults and changes of settings, in order.
+  /// The run's faults and changes of settings, in order, except those that were over before the episode.
   private let faults: [Intervention]
 
   private let lapses: [StoryEntry]
@@ -56,7 +56,9 @@ struct ReasonFinder {
     self.world = world
     measurements = tracker.measurements.known(in: world)
     sampleInterval = tracker.concerns.sampleInterval
-    faults = moves.filter { $0.command.kind != .request }
+    faults = moves.filter {
+      $0.command.kind != .request && $0.fault?.end.map { $0 >= episode.span.lowerBound } != false
+    }
     lapses = tracker.lapses
     reports = Self.reports(upTo: world, toldBy: tracker)
       .filter { $0.end > episode.span.lowerBound }
@@ -319,17 +321,15 @@ struct ReasonFinder {
   // MARK: Faults
 
   private func isCleared(_ candidate: Candidate) -> Bool {
-    let records = faultRecords(behind: candidate)
+    let records = cleared.isEmpty ? [] : faultRecords(behind: candidate)
     return !records.isEmpty && records.allSatisfy(cleared.contains)
   }
 
-  /// Returns the earlier faults that a report names or, if it names none, all of them. One that was over
-  /// before the episode doesn't count.
+  /// Returns the earlier faults that a report names or, if it names none, all of them.
   private func faultRecords(behind candidate: Candidate) -> [Int] {
-    let current = faults.filter { $0.fault?.end.map { $0 >= episode.span.lowerBound } != false }
     // A report can name a fault that came after its condition had begun, but before it was worth telling.
-    let named = current.filter { $0.start <= candidate.entry.time && names(candidate, targetOf: $0) }
-    let suspects = named.isEmpty ? current.filter { $0.start <= candidate.start } : named
+    let named = faults.filter { $0.start <= candidate.entry.time && names(candidate, targetOf: $0) }
+    let suspects = named.isEmpty ? faults.filter { $0.start <= candidate.start } : named
     return suspects.map(\.entry.record)
   }
 
