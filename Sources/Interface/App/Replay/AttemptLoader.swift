@@ -2,6 +2,7 @@ import Engine
 import Panels
 import Sessions
 import Stage
+import Synchronization
 
 /// Simulates an attempt for the player in the background, and hands it over as it gets ready.
 struct AttemptLoader: Sendable {
@@ -13,19 +14,27 @@ struct AttemptLoader: Sendable {
     case command(any UserCommand)
   }
 
+  /// Tells the job which moment's picture can't wait for the story.
+  private final class Awaited: Sendable { let time: Mutex<Instant?> = Mutex(nil) }
+
   /// The attempt that has just ended, if this one should carry on from there.
   let previous: (any ReplayedAttempt)?
   /// What the viewer is waiting for, and how far the run has to be ready for it.
-  var wait: (wish: Wish, time: Instant)?
+  var wait: (wish: Wish, time: Instant)? { didSet { awaited.time.withLock { $0 = pictureTime } } }
+  private let awaited: Awaited = Awaited()
   private let job: Job<Loaded>
   /// How far the last preview that was handed over went.
   private var ready: Instant?
 
   init(attempt index: Int, of recording: LoadedRecording, after previous: (any ReplayedAttempt)?) {
     self.previous = previous
-    job = Job(publishing: { progress, publish in
+    job = Job(publishing: { [awaited] progress, publish in
       do throws(ReplayError) {
-        return .success(try recording.simulate(attempt: index, progress: progress) { publish(.success($0)) })
+        let whole: any ReplayedAttempt = try recording.simulate(attempt: index, progress: progress) {
+          publish(.success($0))
+          return awaited.time.withLock { $0 }
+        }
+        return .success(whole)
       } catch { return .failure(error) }
     })
   }
@@ -37,6 +46,14 @@ struct AttemptLoader: Sendable {
       var both = ReplayedComparison(of: run, with: setting, progress: progress)
       both.comparison.skipSharedPast()
       return .success(both)
+    }
+  }
+
+  /// The moment that the viewer is waiting to see, if that's what they asked for.
+  var pictureTime: Instant? {
+    switch wait?.wish {
+    case .action(.go), .action(.seek): wait?.time
+    default: nil
     }
   }
 
@@ -61,9 +78,10 @@ struct AttemptLoader: Sendable {
     return run
   }
 
-  func progressNotice(theme: Theme) -> ProgressNotice {
+  func progressNotice(hasPicture: Bool, theme: Theme) -> ProgressNotice {
     var fraction = job.progress.current.fraction
     if let wait, let ready { fraction = (ready - .zero) / (wait.time - .zero) }
-    return ProgressNotice("Preparing the replay", fraction: fraction, theme: theme)
+    let title: String = hasPicture ? "Working out the story" : "Preparing the replay"
+    return ProgressNotice(title, fraction: fraction, theme: theme)
   }
 }

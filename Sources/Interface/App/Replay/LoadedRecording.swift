@@ -239,8 +239,9 @@ package struct LoadedRecording: Sendable {
     }
   }
 
-  /// Does the same, but if a run takes a while, it keeps passing the part that's ready to `preview`.
-  func simulate(attempt index: Int, progress: any ProgressReporting, preview: (ReplayedRun) -> Void)
+  /// Does the same, but if a run takes a while, it keeps passing the part that's ready to `preview`, which
+  /// returns any time whose picture is wanted before its story.
+  func simulate(attempt index: Int, progress: any ProgressReporting, preview: (ReplayedRun) -> Instant?)
     throws(ReplayError) -> any ReplayedAttempt
   {
     guard case .run(let run, let step) = attempts[index].content else {

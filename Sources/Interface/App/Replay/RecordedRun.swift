@@ -88,7 +88,7 @@ struct RecordedRun {
 
   /// Does the same as `replay(after:progress:)`, but if that takes a while, it keeps passing the part that's
   /// ready to `preview`.
-  func replay(progress: any ProgressReporting, preview: (ReplayedRun) -> Void) throws(ReplayError)
+  func replay(progress: any ProgressReporting, preview: (ReplayedRun) -> Instant?) throws(ReplayError)
     -> ReplayedRun
   {
     // A program's recording may stop short, and another version's may not be the same run at all.
@@ -103,12 +103,14 @@ struct RecordedRun {
     }
     var preparation = RunPreparation(of: run, toldBy: tracker)
     var isChecked = false
+    var wanted: Instant?
     try preparation.finish(reportingTo: progress) { ready in
       play.cut(to: ready.session)
       play.controller.storyTracker = ready.tracker
       play.controller.findCaptions(upTo: ready.time)
-      ReplayedRun(previewing: self, on: play, upTo: ready.time).map(preview)
+      wanted = ReplayedRun(previewing: self, on: play, upTo: ready.time).flatMap(preview)
     } inspect: { (preparation: inout RunPreparation) throws(ReplayError) in
+      if let wanted { preparation.hurry(to: wanted) }
       // A quiet run's story can take far longer than its simulation, and a mismatch needn't wait for it.
       guard preparation.isSimulated, !isChecked else { return }
       isChecked = true

@@ -582,9 +582,12 @@ package struct ReplayScreen: CommandScreen {
 
   package func draw(on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
     let area = area(on: canvas.size)
-    view(theme: theme, cache: cache).draw(on: &canvas, in: area)
+    var shown: ReplayScreen = self
+    let picture: ReplayedRun? = loader?.pictureTime.flatMap { run?.picture(at: $0) }
+    if let picture { shown.autoplay?.move { $0 = picture } }
+    shown.view(theme: theme, cache: cache).draw(on: &canvas, in: area)
     if let loader, autoplay == nil || loader.wait != nil {
-      loader.progressNotice(theme: theme).draw(on: &canvas, in: area)
+      loader.progressNotice(hasPicture: picture != nil, theme: theme).draw(on: &canvas, in: area)
     }
     if let search {
       ProgressNotice("Searching", fraction: search.job.progress.current.fraction, theme: theme)

@@ -491,6 +491,7 @@ struct ReplayView: Pane {
     }
     pane.draw(on: &canvas, in: rect)
     guard pane.lines.isEmpty, pane.ending.isEmpty, pane.harms.isEmpty else { return }
+    if let preview = replayedRun?.preview, preview.ready < replayed.now { return }
     let placeholder = isInNodeView ? "Nothing that this node knows of." : "Nothing yet."
     canvas.write(placeholder, at: rect.inset(left: 2).origin, style: theme.style(.muted))
   }

@@ -373,6 +373,17 @@ struct ReplayedRun: ReplayedAttempt {
     return copy
   }
 
+  /// Returns a preview's copy that's only good for drawing, at a time that has a picture but no story yet.
+  func picture(at time: Instant) -> ReplayedRun? {
+    guard let end = preview?.end, min(time, end) <= finished.now else { return nil }
+    var copy: ReplayedRun = self
+    copy.play.controller.storyTracker = nil
+    copy.preview = (end, end)
+    copy.seek(to: time)
+    copy.preview = preview
+    return copy
+  }
+
   /// Puts away every other view, but still changes the picture when the learner did.
   ///
   /// - Parameter node: The node whose view to take, if any.

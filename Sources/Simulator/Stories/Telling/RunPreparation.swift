@@ -35,6 +35,12 @@ package struct RunPreparation: Sendable {
     tracker.update(with: session, maxEvents: StoryTracker.eventsPerSlice)
   }
 
+  /// Simulates for about a frame, if that's still short of a time, and leaves the story behind.
+  package mutating func hurry(to time: Instant) {
+    guard !isSimulated, session.now < time else { return }
+    isSimulated = session.replayMore(of: run, maxEvents: StoryTracker.eventsPerSlice * 25)
+  }
+
   /// Makes what has been simulated so far the end of the run.
   package mutating func cutShort() { isSimulated = true }
 }

@@ -102,6 +102,31 @@ import Testing
     #expect(player?.replayed?.now == Self.end && picker.rows.allSatisfy { $0.submenu != nil })
   }
 
+  /// Takes so long over the first few slices that each of them is published.
+  private struct SlowStart: ProgressReporting {
+    func start(_ title: String) {}
+
+    func report(_ fraction: Double) -> Bool {
+      if fraction < 0.2 { Thread.sleep(forTimeInterval: RunPreparation.publishInterval / .seconds(1)) }
+      return true
+    }
+  }
+
+  @Test(.long) func `a far moment has its picture before its story`() throws {
+    probe.unblock()
+    try openReplay()
+    prepareRest()
+    let time = Instant.zero + .seconds(56)
+    var first: ReplayedRun?
+    _ = try #require(player).recording.simulate(attempt: 0, progress: SlowStart()) { preview in
+      first = first ?? preview.picture(at: time)
+      return time
+    }
+    let picture = try #require(first)
+    #expect(picture.now == time && picture.preview?.ready ?? time < .zero + .seconds(30))
+    #expect(picture.play.world.condition(of: NodeID(1)) == .down && picture.narrationSoFar.isEmpty)
+  }
+
   @Test func `a search waits for the whole replay`() throws {
     try watch()
     try app.press(keys: "/ c r a s h e d space n 2 enter")
