@@ -46,7 +46,7 @@ package struct RecordingIndex: Sendable {
 
   package init(files: UserFiles, library: LessonLibrary, foldsIdle: Bool = false) {
     self.foldsIdle = foldsIdle
-    unread = files.listRecordings()[...]
+    unread = files.listAllRecordings()[...]
     // They would give away an assignment's answers.
     classics = library.coursework == nil ? library.outline.classicFailures : []
     classics.removeAll { library.title(of: $0.lesson) == nil }
@@ -71,7 +71,8 @@ package struct RecordingIndex: Sendable {
     guard let row = entries.firstIndex(where: \.isIdle) else { return entries.append(entry) }
     idle += entries[row].isFold ? [entry] : [entries[row], entry]
     entries[row] = Entry(
-      source: entries[row].source, group: entries[row].group, title: "Sittings with no moves", isIdle: true,
+      source: entries[row].source, group: entries[row].group, title: "Runs with no moves",
+      time: entries[row].time, summary: "Enter lists them", isIdle: true,
       isFold: true)
   }
 

@@ -60,7 +60,8 @@ struct RecordingsPane {
       if entries[index].group != entries[ifPresent: index - 1]?.group {
         lines += (index > 0 ? [.heading("")] : []) + [.heading(entries[index].group)]
       }
-      lines += entries[index].file == nil ? [.title(index)] : [.title(index), .summary(index)]
+      let hasSummary: Bool = entries[index].file != nil || entries[index].isFold
+      lines += hasSummary ? [.title(index), .summary(index)] : [.title(index)]
       if entries[index].outcome != nil { lines.append(.outcome(index)) }
     }
     let selected = lines.firstIndex(of: .title(list.selectedIndex)) ?? 0
@@ -128,8 +129,22 @@ struct RecordingsPane {
     else {
       return text.draw(on: &canvas, in: body.inset(left: 1))
     }
-    canvas.withClip(to: stage) { contents?.picture?.draw(on: &$0, in: stage, theme: theme, isPlaying: false) }
+    if let picture = contents?.picture { canvas.withClip(to: stage) { draw(picture, on: &$0, in: stage) } }
     text.draw(on: &canvas, in: bottom.inset(top: 1, left: 1))
+  }
+
+  /// In a narrow place, draws a run as the menu does, or else tells how it began.
+  private func draw(_ picture: any ReplayedAttempt, on canvas: inout Canvas, in stage: Rect) {
+    guard let world = (picture as? ReplayedRun)?.play.world, stage.width < 60 else {
+      return picture.draw(on: &canvas, in: stage, theme: theme, isPlaying: false)
+    }
+    let backdrop: Backdrop = StagePane(previewOf: world, theme: theme).backdrop(in: stage)
+    guard backdrop.board.map.defects.isEmpty else {
+      var text = TextRows(width: stage.width - 2, theme: theme)
+      for line in picture.narration.prefix(stage.height) { text.add(line.text) }
+      return text.draw(on: &canvas, in: stage.inset(left: 1))
+    }
+    backdrop.draw([], on: &canvas)
   }
 
   private func rows(of attempts: [AttemptSummary], width: Int, maxCount: Int) -> [[Span]] {

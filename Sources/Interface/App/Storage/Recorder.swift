@@ -69,7 +69,7 @@ struct Recorder {
     guard files.seat == nil,
       let path = savedPaths.last(where: { RecordingSummary(reading: $0)?.attempts.isEmpty == false })
     else { return nil }
-    let isLast = files.outsideAssignment.listRecordings().first?.path == path
+    let isLast = files.outsideAssignment.listAllRecordings().first?.path == path
     return "netsplit replay \(isLast ? "last" : shellQuoted(printablePath(path)))"
   }
 

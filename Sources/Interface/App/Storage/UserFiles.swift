@@ -215,6 +215,18 @@ package struct UserFiles: Sendable {
   /// Returns the recordings, newest first. Anything that isn't a regular file is skipped.
   package func listRecordings() -> [RecordingEntry] { Self.listRecordings(in: recordingsPath) }
 
+  /// Returns those, along with the work on any assignments. A hosted student finds that in each assignment.
+  package func listAllRecordings() -> [RecordingEntry] {
+    func contents(of folder: String) -> [String] {
+      ((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []).map { "\(folder)/\($0)" }
+    }
+    let students: [String] = seat == nil ? contents(of: path(of: .assignments)).flatMap(contents) : []
+    let assigned: [RecordingEntry] = students.flatMap {
+      Self.listRecordings(in: "\($0)/\(StateItem.recordings)")
+    }
+    return (listRecordings() + assigned).sorted { ($0.modified, $0.name) > ($1.modified, $1.name) }
+  }
+
   /// Returns the recordings in a folder, newest first.
   static func listRecordings(in folder: String) -> [RecordingEntry] {
     let suffix = Self.recordingSuffix

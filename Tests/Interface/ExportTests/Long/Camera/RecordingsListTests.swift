@@ -154,4 +154,12 @@ import Testing
       #expect(replayed.narration.contains { $0.kind == .move }, "\(entry.title)")
     }
   }
+
+  @Test func `work on an assignment is listed too`() throws {
+    let path = try record()
+    let folder = files.seedsPath(of: "ann", in: "week-1").replacing("/seeds", with: "/recordings")
+    try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+    try FileManager.default.moveItem(atPath: path, toPath: "\(folder)/work.netsplit")
+    #expect(sittings(in: list()).map(\.source) == [.file("\(folder)/work.netsplit")])
+  }
 }
