@@ -133,4 +133,18 @@ import Testing
     }
     #expect(try problems(in: "2-second") == [] && problems(in: "1-second", of: "copy").count == 1)
   }
+
+  @Test(arguments: [
+    ("- first\n- second", false), ("- second", false), ("- second\n- first", true),
+    ("- first\n## Track: B\nBuilds on: A\n- second\n- first", false),
+  ])
+  func `a lesson can't need one that comes later in a track`(_ track: String, _ isRefused: Bool) throws {
+    try folder.write("lessons/outline.md", "## Chapters\n1. One\n## Track: A\n\(track)\n")
+    try write("1-first")
+    try write("2-second", needs: "first")
+    let message =
+      "6:1: this lesson needs \"first\", which comes later in the A track; reorder the track, or remove it "
+      + "from needs"
+    #expect(try problems(in: "2-second") == (isRefused ? [message] : []))
+  }
 }

@@ -14,7 +14,8 @@ import Testing
 
     Here's every lesson, followed by the shorter [tracks](#tracks) through them, and the \
     [examples](#examples) from papers and textbooks. A lesson's link opens its source, which includes the \
-    answers. To take it instead, run `netsplit learn ID`.
+    answers. To take it instead, run `netsplit learn ID`. You need to know how to program, but nothing \
+    about networks or distributed systems.
     """
 
   private let library = LessonLibrary(
@@ -40,7 +41,13 @@ import Testing
   private var tracks: [String] {
     let sections = library.outline.tracks.filter { !$0.isWholeCourse }.flatMap { track in
       let items = zip(1..., library.entries(in: track).compactMap(\.header)).map { "\($0). \(link(to: $1))" }
-      return ["### \(track.name)", items.joined(separator: "\n")]
+      let parts = track.parts.map { part in
+        let minutes = part.lessons.compactMap { library.header(of: $0)?.minutes }.reduce(0, +)
+        return
+          "\(part.heading) has \(part.lessons.count) lessons, and takes \(minutes) minutes. After it, you can:"
+          + "\n\n" + part.skills.map { "- \($0)" }.joined(separator: "\n")
+      }
+      return ["### \(track.name)"] + parts + [items.joined(separator: "\n")]
     }
     return ["## Tracks"] + sections
   }

@@ -16,6 +16,15 @@ package struct CourseOutline: Equatable, Sendable {
     package var heading: String { "\(number) \(title)" }
   }
 
+  /// The lessons under one of a track's headings, if they end with a finish line of their own.
+  package struct Part: Equatable, Sendable {
+    package let heading: String
+    package let lessons: [String]
+    /// What to say to someone who has reached the line, and what they can do by then.
+    package let advice: String
+    package var skills: [String] = []
+  }
+
   /// A path through the course: some of its lessons, in an order of their own.
   package struct Track: Equatable, Sendable {
     package static let wholeCourse = Track(name: "All")
@@ -31,6 +40,7 @@ package struct CourseOutline: Equatable, Sendable {
     package var closingAdvice: String?
     /// What they can do by then.
     package var skills: [String] = []
+    package var parts: [Part] = []
 
     package var isWholeCourse: Bool { lessons.isEmpty }
     package var hasTest: Bool { closingAdvice != nil && !isWholeCourse }
@@ -47,6 +57,7 @@ package struct CourseOutline: Equatable, Sendable {
   private static let trackPrefix = "## Track:"
   private static let basePrefix = "Builds on:"
   private static let advicePrefix = "After the test:"
+  private static let finishPrefix: String = "Finish line:"
   private static let skillPrefix = "You can now:"
   package static let fileName = "outline.md"
   package static let builtIn = CourseOutline(parsing: LessonTexts.text(at: fileName) ?? "")
@@ -136,8 +147,18 @@ package struct CourseOutline: Equatable, Sendable {
       tracks[last].assumedLessons += base.assumedLessons + base.lessons
     } else if text.lowercased().hasPrefix(Self.advicePrefix.lowercased()) {
       tracks[last].closingAdvice = value
+    } else if text.lowercased().hasPrefix(Self.finishPrefix.lowercased()) {
+      let lessons: [String] = tracks[last].lessons.filter { tracks[last].headings[$0] == heading }
+      guard let heading, !lessons.isEmpty, tracks[last].parts.last?.heading != heading else {
+        return report(line, "put one finish line after the lessons of a ### heading")
+      }
+      tracks[last].parts.append(Part(heading: heading, lessons: lessons, advice: value))
     } else if text.lowercased().hasPrefix(Self.skillPrefix.lowercased()) {
-      tracks[last].skills.append(value)
+      let part: Int = tracks[last].parts.count - 1
+      guard part >= 0, tracks[last].parts[part].heading == heading, tracks[last].closingAdvice == nil else {
+        return tracks[last].skills.append(value)
+      }
+      tracks[last].parts[part].skills.append(value)
     } else if let id = readID(of: "lesson", label, at: line, among: lessons, after: tracks[last].lessons) {
       tracks[last].lessons.append(id)
       tracks[last].headings[id] = heading

@@ -84,7 +84,16 @@ package struct LessonOrder: Sendable {
       return "this lesson needs \"\(id)\", but no lesson has that id\(suggestion)"
     }
     if needed == index { return "a lesson can't need itself; remove \"\(id)\" from needs" }
-    guard needed > index else { return nil }
+    guard needed > index else {
+      let own: String = entries[index].header?.id ?? ""
+      let track = tracks.first {
+        !$0.assumedLessons.contains(id) && $0.lessons.drop { $0 != own }.contains(id)
+      }
+      return track.map {
+        "this lesson needs \"\(id)\", which comes later in the \($0.name) track; reorder the track, or "
+          + "remove it from needs"
+      }
+    }
     return "this lesson needs \"\(id)\", which comes later, in \(printablePath(entries[needed].path)); "
       + "renumber the files, or remove it from needs"
   }

@@ -88,6 +88,12 @@ extension Menu {
         .learn, title, sections: sections + [problems], collapsesSections: track.isWholeCourse)
       page.track = track
       page.isPassed = progress.hasPassed(track: track.name)
+      if let part = track.parts.first {
+        let doneCount: Int = part.lessons.count { progress.state(of: $0) == .done }
+        if doneCount < part.lessons.count {
+          page.score = "\(part.heading): \(doneCount) of \(part.lessons.count)"
+        }
+      }
       return page
     }
   }

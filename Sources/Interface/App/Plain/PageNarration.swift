@@ -23,6 +23,9 @@ struct PageNarration: Sendable {
     "Press Enter to \(hasJustJumped ? "leave" : "quit"), or type previous to go back."
   }
 
+  /// The part of a track that the lesson completes.
+  var finishedPart: CourseOutline.Part?
+
   /// Narrates a page that isn't part of a lesson, such as a review question.
   init(_ view: LessonView) { self.view = view }
 
@@ -172,6 +175,10 @@ struct PageNarration: Sendable {
     output += view.deeperTitles.map { "Go deeper: \($0)" }
     output += view.designTitles.map { "Now defend it: \($0)" }
     output += view.challengeTitles.map { "Extra challenge: \($0)" }
+    if let part = finishedPart {
+      output +=
+        ["", "\(part.heading) ends here. You can now:"] + part.skills.map { "- \($0)" } + [part.advice]
+    }
     if let next = view.nextLessonTitle { output.append("Next in the course: \(next)") }
     return output + [closingInstructions]
   }

@@ -256,13 +256,16 @@ struct Transcript: Sendable {
   /// Prints the page in full if it's new. Otherwise prints the last outcome and whatever has changed.
   private mutating func describePage(in play: PlayScreen) {
     guard let lesson = play.lesson else { return }
-    let current = PageNarration(
+    var current = PageNarration(
       lesson, session: play.session, next: nextDescription(after: lesson, in: play),
       challenges: play.course.challenges.map(\.challenge).map {
         ($0.isDesign, describeChallenge($0.id, title: $0.title))
       },
       deeper: play.course.deeperLessons.map { "\($0.title) (\(commands.lesson($0.id)))" },
       curve: play.curveTitle)
+    if case .review(.finishLine(let part, _))? = play.course.nextLesson?.request {
+      current.finishedPart = part
+    }
     let usesSettingsPanel = play.workspace.actionPanel(in: play.context) == .settings
     if let page, current.isSamePage(as: page) {
       let changes = current.changes(since: page)
@@ -333,6 +336,8 @@ struct Transcript: Sendable {
     case (.review(.final), _)?, (.openDrill, _)?:
       return commands.coursework == nil ? "\(Review.finalTitle) (\(commands.finalReview))" : nil
     case (.openLesson(let next, _), let title)?: return "\(title) (\(commands.lesson(next)))"
+    case (.review(.finishLine(_, let next?)), _)?:
+      return "\(play.course.lessonTitle(next) ?? next) (\(commands.lesson(next)))"
     case (.review(.trackTest(let track)), let title)?: return "\(title) (\(commands.test(of: track)))"
     default: return nil
     }

@@ -16,6 +16,8 @@ package struct Review: Screen {
     /// The test of the chapter that contains the lesson with this ID.
     case chapterTest(lesson: String)
     case trackTest(CourseOutline.Track)
+    /// The page that ends a part of a track, with the ID of the lesson to take next.
+    case finishLine(CourseOutline.Part, next: String?)
     case final
   }
 
@@ -27,6 +29,8 @@ package struct Review: Screen {
     case chapterTest(title: String, lessons: [String])
     /// The test that ends a track. It explains its answers, so passing it doesn't complete any lessons.
     case trackTest(CourseOutline.Track, next: [NextStep], wasPassed: Bool)
+    /// It asks nothing.
+    case finishLine(CourseOutline.Part, next: [NextStep])
     /// The final review, with the number of lessons that the learner hasn't done.
     case final(unfinishedCount: Int)
   }
@@ -97,12 +101,14 @@ package struct Review: Screen {
     isResumable = savedScore != nil
     score = savedScore ?? ReviewScore(questionCount: items.count, challengeCount: challenges.count)
     if case .practice = purpose { enter(.question(0)) }
+    if case .finishLine = purpose { enter(.ending) }
     statusText = instructions
   }
 
   var item: Item? { if case .question(let index) = stage { items[index] } else { nil } }
   var question: Question? { item?.question }
   package var menuItem: Menu.Item? {
+    if case .finishLine(_, let next) = purpose { return (destination ?? next.first)?.menuItem }
     guard case .trackTest(_, let next, _) = purpose else { return nil }
     return (destination ?? (hasJustPassedTrack ? next.first : nil))?.menuItem ?? .trackTest
   }
@@ -112,6 +118,7 @@ package struct Review: Screen {
   }
   /// The places that the page offers a number for. A test that's been passed offers them before a retake.
   var nextSteps: [NextStep] {
+    if case .finishLine(_, let next) = purpose { return next }
     guard case .trackTest(_, let next, let wasPassed) = purpose else { return [] }
     return stage == .ending || stage == .introduction && wasPassed ? next : []
   }
@@ -182,6 +189,7 @@ package struct Review: Screen {
     case .skipChallenge: return advance()
     case .goOn(let index):
       destination = nextSteps[index]
+      if case .lesson(let id, _) = destination { return [.openLesson(id, step: nil)] }
       return (destination?.track.map { [.record([.track($0.name)])] } ?? []) + [.openMenu]
     }
   }
@@ -272,7 +280,7 @@ package struct Review: Screen {
     case .chapterTest(_, let lessons): return [.record(lessons.map(CourseProgress.Change.testOut))]
     case .trackTest(let track, let next, _):
       return [.record([.pass(track: track.name), .track((next.first?.track ?? track).name)])]
-    case .practice, .final: return []
+    case .practice, .finishLine, .final: return []
     }
   }
 

@@ -13,6 +13,7 @@ extension Review {
     case .practice: "Review"
     case .chapterTest(let chapter, _): "Chapter test: \(chapter)"
     case .trackTest(let track, _, _): track.testTitle
+    case .finishLine(let part, _): part.heading
     case .final: Self.finalTitle
     }
   }
@@ -46,10 +47,15 @@ extension Review {
   }
 
   private var ending: LessonView {
-    guard case .trackTest(let track, _, _) = purpose else { return page("", []) }
-    let advice = [track.closingAdvice ?? ""].filter { !$0.isEmpty }
-    var view = page("You've finished the \(track.name) track", advice, links: nextSteps.map(\.label))
-    if !track.skills.isEmpty { view.recap = [.heading("You can now")] + track.skills.map(ProseLine.item) }
+    let (name, advice, skills): (String, String, [String]) =
+      switch purpose {
+      case .trackTest(let track, _, _): ("the \(track.name) track", track.closingAdvice ?? "", track.skills)
+      case .finishLine(let part, _):
+        ("all \(counted(part.lessons.count, "lesson"))", part.advice, part.skills)
+      default: ("", "", [])
+      }
+    var view = page("You've finished \(name)", advice.isEmpty ? [] : [advice], links: nextSteps.map(\.label))
+    if !skills.isEmpty { view.recap = [.heading("You can now")] + skills.map(ProseLine.item) }
     view.linksHeading = "Where next?"
     return view
   }
@@ -98,7 +104,7 @@ extension Review {
     let wins = score.challengeCount == 0 ? "" : ", and win **\(allChallenges)**\(hintRule)"
     let rule = "To pass, get **\(score.passMark) of \(allQuestions)** right\(wins)."
     switch purpose {
-    case .practice: return []
+    case .practice, .finishLine: return []
     case .chapterTest(_, let lessons):
       return [
         "Already know this chapter? Pass its test, and its \(counted(lessons.count, "lesson")) "
@@ -144,6 +150,7 @@ extension Review {
     case .practice(let laterCount):
       let later = " \(counted(laterCount, "more question is", plural: "more questions are")) due."
       return Self.scheduleSummary + (laterCount > 0 ? later : "")
+    case .finishLine: return ""
     case .chapterTest:
       return score.isPassing
         ? "Every lesson in this chapter now counts as done." : "You can take the test again tomorrow."

@@ -33,8 +33,17 @@ struct ReviewSchedule {
     case .due: dueReview()
     case .chapterTest(let lesson): test(ofChapterOf: lesson)
     case .trackTest(let track): test(of: track)
+    case .finishLine(let part, let next): finishLine(of: part, before: next)
     case .final: finalReview()
     }
+  }
+
+  private func finishLine(of part: CourseOutline.Part, before next: String?) -> Opening {
+    let lesson: NextStep? = next.flatMap { id in library.title(of: id).map { .lesson(id: id, title: $0) } }
+    let steps: [NextStep] = [lesson, .freePlay, .recordings].compactMap(\.self)
+    var opening = Opening()
+    opening.review = Review([], challenges: [], for: .finishLine(part, next: steps))
+    return opening
   }
 
   private func dueReview() -> Opening {

@@ -287,7 +287,7 @@ extension WebTiers: MultiPicture {
       let subject = saturated.count > 1 ? "Longest queue: \(name)" : name
       let text =
         arrivals > machine.capacity && isArrivalRateCurrent(at: node)
-        ? "\(subject) gets \(arrivals) req/s but can only serve \(machine.capacity)"
+        ? "\(subject) can only serve \(machine.capacity) req/s, and gets more"
         : "\(subject) has a backlog"
       return [Remark(Caption(text, or: "\(name) is the bottleneck", state: .waiting), about: node)]
     }

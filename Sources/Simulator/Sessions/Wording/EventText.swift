@@ -46,8 +46,10 @@ extension TraceEntry {
       case .unknown: "no clear result\(detail)"
       case .other(let word): "\"\(word)\"\(detail)"
       }
-    let title = label(.call(node, request)) ?? requestText(request).capitalizedFirst
     let delay = latency.flatMap { $0 > .zero ? " after \(abbreviated($0))" : nil } ?? ""
+    guard let title = label(.call(node, request)) else {
+      return "\(roster.name(node)) got \(result) to its \"\(request[0].text)\" request\(delay)."
+    }
     return "\(title): \(roster.name(node)) got \(result)\(delay)."
   }
 

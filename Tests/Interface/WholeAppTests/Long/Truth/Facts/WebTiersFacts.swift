@@ -61,13 +61,12 @@ extension WebTiers: Audited {
         let hasJustReplied = replies.contains { $0.peer == said.node }
         return wasChecked && !hasJustReplied
       },
-      Fact("{node} gets {n} req/s but can only serve {n}") { said, evidence in
-        let demand = said.counts[0]
-        let capacity = said.counts[1]
+      Fact("{node} can only serve {n} req/s, and gets more") { said, evidence in
+        let capacity = said.counts[0]
         // The demand was measured over some second within the last two.
         let requests = evidence.messages(.send, "request", inLast: .seconds(2))
-        let maxDemand = requests.count { $0.peer == said.node }
-        return capacity == evidence.capacity(of: said.node) && demand > capacity && demand <= maxDemand
+        return capacity == evidence.capacity(of: said.node)
+          && requests.count { $0.peer == said.node } > capacity
       },
       Fact("{node} has a backlog") { said, evidence in
         evidence.running.contains(said.node) && evidence.queueLength(of: said.node) > 0
