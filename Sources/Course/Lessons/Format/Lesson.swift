@@ -50,8 +50,10 @@ package struct Lesson: Equatable, Sendable {
 
   /// Returns the solution that reaches the goal with this id.
   package func solution(of goal: String) -> Solution? {
-    for block in steps.flatMap(\.blocks) {
-      if case .solution(let solution) = block.content, solution.goalID == goal { return solution }
+    for step in steps {
+      for index in step.blocks.indices {
+        if case .solution(let found) = step.blocks[index].content, found.goalID == goal { return found }
+      }
     }
     return nil
   }

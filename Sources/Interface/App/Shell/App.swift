@@ -431,8 +431,9 @@ package struct App {
 
   /// Applies the result of the background job. Returns nil if it isn't ready within `timeout`.
   mutating func finishJob(within timeout: Duration) -> LoopStep? {
-    if jobs.isSlow { invalidateFrame() }
+    let wasSlow: Bool = jobs.isSlow
     guard let completion = jobs.takeCompletion(within: timeout) else { return nil }
+    if wasSlow { invalidateFrame() }
     return completion(&self)
   }
 

@@ -19,22 +19,34 @@ struct AppView {
         }
       if let frame { return frame }
     }
-    var canvas = Canvas(size)
-    let keys = cache.keys(of: screens.top, isAnimating: screens.isAnimating)
-    draw(on: &canvas, keys: keys, cache: cache.diagram)
-    cache.store(canvas)
+    // A job works on a copy of the screen, so until it's done, only its notice changes.
+    var canvas: Canvas = Canvas(size)
+    if jobs.isRunning, let last = cache.unchangedFrame(size: size) {
+      canvas = last
+      canvas.dirtyRows = .all
+    } else {
+      let keys: Keymap<Void>? = screens.isAnimating ? cache.keys(of: screens.top) : nil
+      drawScreens(on: &canvas, keys: keys, cache: cache.diagram)
+      cache.store(canvas)
+    }
+    drawNotice(on: &canvas)
     return canvas
   }
 
-  /// Draws a whole frame. Unless it's given the screen's keys, it works them out.
-  func draw(on canvas: inout Canvas, keys: Keymap<Void>? = nil, cache: DiagramCache) {
-    if !jobs.opensFirstScreen || screens.question != nil {
-      screens.draw(with: keys ?? screens.top.shownKeys, on: &canvas, theme: theme, cache: cache)
-    }
+  func draw(on canvas: inout Canvas, cache: DiagramCache) {
+    drawScreens(on: &canvas, keys: nil, cache: cache)
+    drawNotice(on: &canvas)
+  }
+
+  private func drawScreens(on canvas: inout Canvas, keys: Keymap<Void>?, cache: DiagramCache) {
+    guard !jobs.opensFirstScreen || screens.question != nil else { return }
+    screens.draw(with: keys, on: &canvas, theme: theme, cache: cache)
+  }
+
+  private func drawNotice(on canvas: inout Canvas) {
     // A long task shows its own progress.
-    if (screens.top as? any BackgroundScreen)?.hasLongTask != true, screens.question == nil {
-      jobs.progressNotice(theme: theme)?.draw(on: &canvas, in: Rect(canvas.size))
-    }
+    guard (screens.top as? any BackgroundScreen)?.hasLongTask != true, screens.question == nil else { return }
+    jobs.progressNotice(theme: theme)?.draw(on: &canvas, in: Rect(canvas.size))
   }
 
   /// Only a frame knows what's under the pointer, and a burst of keys can leave the last one out of date.

@@ -139,7 +139,7 @@ package struct EventLoop {
       if app.reloadAuthoredFile() { needsFrame = true }
     }
     if app.jobs.isRunning {
-      if app.jobs.addElapsed(elapsed) { redrawEverything(&app) }
+      if app.jobs.addElapsed(elapsed) { needsFrame = true }
       if let outcome = app.finishJob(within: .zero), let exit = apply(outcome, to: &terminal) { return exit }
     } else if app.isAnimating {
       tick(&app, by: elapsed)

@@ -25,14 +25,17 @@ struct FrameCache {
     bars = nil
   }
 
-  /// Returns the keys for a screen's bars. While only time passes, they're as fresh as other text, even if
-  /// the rest of the frame has to be drawn from scratch.
-  mutating func keys(of screen: any Screen, isAnimating: Bool) -> Keymap<Void> {
-    if isAnimating, let bars, bars.age < Self.textInterval { return bars.keys }
+  /// Returns the keys for a playing screen's bars. While only time passes, they're as fresh as other text,
+  /// even if the rest of the frame has to be drawn from scratch.
+  mutating func keys(of screen: any Screen) -> Keymap<Void> {
+    if let bars, bars.age < Self.textInterval { return bars.keys }
     let keys = screen.shownKeys
-    bars = isAnimating ? (keys, .zero) : nil
+    bars = (keys, .zero)
     return keys
   }
+
+  /// Returns the last frame, if nothing has changed since it was drawn, not even the time.
+  func unchangedFrame(size: Size) -> Canvas? { textAge == .zero && canvas.size == size ? canvas : nil }
 
   mutating func age(by elapsed: Duration) {
     textAge += elapsed

@@ -55,7 +55,7 @@ struct ScreenStack {
   /// Whether a test is under way, either on the screen or under the run that it has set.
   var isInTest: Bool {
     screens.contains { screen in
-      guard let review = screen as? Review, review.stage != .results else { return false }
+      guard let review = screen as? Review, ![.results, .ending].contains(review.stage) else { return false }
       return if case .practice = review.purpose { false } else { true }
     }
   }
@@ -210,8 +210,13 @@ struct ScreenStack {
 
   // MARK: Drawing
 
-  func draw(with keys: Keymap<Void>, on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
-    top.draw(with: keys, on: &canvas, theme: theme, cache: cache)
+  func draw(with keys: Keymap<Void>?, on canvas: inout Canvas, theme: Theme, cache: DiagramCache) {
+    if keys == nil, top is PlayScreen {
+      // A run's keys share their work with the rest of its frame.
+      top.draw(on: &canvas, theme: theme, cache: cache)
+    } else {
+      top.draw(with: keys ?? top.shownKeys, on: &canvas, theme: theme, cache: cache)
+    }
     // A run lays out its dialogs along with its bars.
     var dialogs: DialogStack = top.drawsOwnKeys || question != nil ? DialogStack() : top.dialogs
     if let question { dialogs.present(question) }

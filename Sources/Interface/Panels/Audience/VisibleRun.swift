@@ -138,9 +138,7 @@ package struct VisibleRun {
 
   // A lesson speaks to the learner, who is outside the system, so its text and goals use the whole run.
 
-  func page(of lesson: LessonRun, next: String?) -> LessonView {
-    LessonView(lesson, session: truth, next: next)
-  }
+  func page(of lesson: LessonRun) -> LessonView { LessonView(lesson, session: truth) }
 
   func pauseMessage(of lesson: LessonRun) -> String? { lesson.pauseMessage(in: truth) }
   func hasSetback(in lesson: LessonRun) -> Bool { lesson.setback(in: truth) != nil }

@@ -48,8 +48,8 @@ struct LessonPanel: Panel {
   }
 
   func pane(in context: ViewContext, theme: Theme = Theme()) -> LessonPane? {
-    guard let lesson = context.lesson else { return nil }
-    var view = context.run.page(of: lesson, next: context.nextLessonTitle)
+    guard var view = context.page else { return nil }
+    view.nextLessonTitle = context.nextLessonTitle
     view.isPlaying = context.isPlaying
     view.isHintNew = isHintNew
     view.solutionCaption = context.solutionCaption

@@ -14,6 +14,8 @@ import TUI
 package struct ViewContext {
   @Boxed private(set) var run: VisibleRun
   @Boxed private(set) var lesson: LessonRun?
+  /// The run and the lesson never change, so every copy of a context can share their page.
+  private let pageMemo: PageMemo = PageMemo()
   let size: Size
   let progress: any ProgressReporting
   package var focus: PanelID
@@ -145,8 +147,13 @@ package struct ViewContext {
     storyCursor = workspace.storyCursor
     chosenRequest = workspace.chosenRequest
     testEvidence = run.world.audience == .everyone ? workspace.testEvidence : nil
+    lessonPanels = Self.panels(of: lesson)
+  }
+
+  /// Returns `lessonPanels`, for whoever needs nothing else from a context.
+  package static func panels(of lesson: LessonRun?) -> [PanelID] {
     let panels = (lesson?.layout.panels ?? []).compactMap(PanelID.init(named:)).filter { $0 != .diagram }
-    lessonPanels = ((lesson?.page.activity?.isAboutSettings == true ? [.settings] : []) + panels).uniqued()
+    return ((lesson?.page.activity?.isAboutSettings == true ? [.settings] : []) + panels).uniqued()
   }
 
   var world: any WorldView { run.world }
@@ -244,6 +251,14 @@ package struct ViewContext {
   func mayShow(_ panel: PanelID) -> Bool { focus == panel || detail == panel || isRequested(panel) }
 
   // MARK: The lesson
+
+  private final class PageMemo { var page: LessonView? }
+
+  /// The lesson's page, which laying out a screen asks for many times.
+  var page: LessonView? {
+    if pageMemo.page == nil { pageMemo.page = lesson.map(run.page) }
+    return pageMemo.page
+  }
 
   /// Whether the page follows a goal in its step, and has no run or scene of its own.
   var isDiscussingAnswer: Bool {

@@ -327,12 +327,11 @@ package struct Workspace: Sendable {
   }
 
   /// Returns the keys that continue from the lesson's page, unless the page shows them itself.
-  package func pageKeys(in context: ViewContext) -> [(key: String, label: String)] {
+  package func pageKeys(in layout: ScreenLayout, _ context: ViewContext) -> [(key: String, label: String)] {
     guard let index = PanelID.lesson.index else { return [] }
-    let rect = layout(in: context)[.lesson]
     var context = context
     context.isEnterTaken = status(of: focus, in: context).handlesEnter
-    context.rect = rect
+    context.rect = layout[.lesson]
     return panels[index].pageKeys(in: context)
   }
 

@@ -43,7 +43,7 @@ struct DigitCommand: UserCommand {
     }
     let continued = play.node(completing: digit)
     guard let id = continued ?? play.nodeNumbers.first(where: { $0.value == digit })?.key,
-      play.isInPicture(id) || !play.moves(on: .node(id)).isEmpty
+      !play.moves(on: .node(id)).isEmpty || play.isInPicture(id)
     else { return .message("Nothing in the picture has the number \(digit).") }
     play.perform(SelectTargetCommand(target: .node(id)))
     if continued == nil { play.selectionState.isTypingNumber = true } else { play.endKeySequence() }
@@ -265,8 +265,8 @@ struct SelectTargetCommand: UserCommand {
       }
       // The action bar has no room to say why it offers nothing.
       if play.takesMoves, play.abilities.hasPanels, audience == .everyone,
-        play.offeredMoves.allSatisfy({ $0.subject != .request(from: id) }),
-        let refusal = play.controller.legalMoves.refusal(ofMovesOn: id)
+        let refusal = play.controller.legalMoves.refusal(ofMovesOn: id),
+        play.offeredMoves.allSatisfy({ $0.subject != .request(from: id) })
       {
         return .message(refusal.message)
       }

@@ -23,9 +23,7 @@ struct MoveBindings {
   var groups: [Group] {
     guard play.takesMoves else { return [] }
     let own = bindings(for: play.selection.map(play.moves) ?? [])
-    let answers = play.workspace.status(of: play.workspace.focus, in: play.context).buttons.flatMap {
-      keys.bindings(for: ($0.keys, $0.label))
-    }
+    let answers = keys.facts.focusedPanel.buttons.flatMap { keys.bindings(for: ($0.keys, $0.label)) }
     let others = selectors(hasMoves: !own.isEmpty) + generalBindings
     var first = Group(
       subject: own.isEmpty ? "" : selectionName, bindings: own + answers + others, isSelected: true)
@@ -69,7 +67,7 @@ struct MoveBindings {
       }
     }
     guard groups.isEmpty, !play.controller.isPlaying, play.demonstration == nil,
-      play.controller.undecidedPuzzle != nil, !play.context.hasSettingsBar
+      play.controller.undecidedPuzzle != nil, !keys.facts.context.hasSettingsBar
     else { return groups }
     return [Group(subject: "No move to make now", bindings: keys.bindings(for: ("space", "Run the clock")))]
   }

@@ -10,14 +10,20 @@ struct RunKeys {
   /// The keys in free play's action bar that are about the whole run.
   static let cornerKeys: [Key] = Key.list("\(LatestLines.whyKey) !") + [Key(MoveKey.settings)]
 
+  let facts: PlayFacts
   private let play: PlayScreen
   /// The commands' bindings, in order of precedence. Finding out why one is refused can wait until it's used.
   private let commands: [RunBinding]
 
-  init(_ play: PlayScreen) {
+  init(_ play: PlayScreen) { self.init(PlayFacts(play)) }
+
+  init(_ facts: PlayFacts) {
+    let play: PlayScreen = facts.play
+    self.facts = facts
     self.play = play
+    // Enter advances a lesson, unless the focused panel has a use for it.
     let table = CommandTable.keyedBindings(in: play.workspace.focus).filter {
-      $0.panel == nil || $0.key != .enter || !play.advancesLessonOnEnter
+      $0.panel == nil || $0.key != .enter || play.lesson == nil || facts.focusedPanel.handlesEnter
     }
     // A zero starts the run over, unless it completes a node's number.
     let zero = play.node(completing: 0) == nil ? [] : [DigitCommand.binding(for: 0)]
@@ -58,7 +64,7 @@ struct RunKeys {
       keymap.groups.append(.init(subject: "", bindings: why))
     } else if play.lesson == nil, play.takesMoves, let hint = explanationHint {
       // A view's own buttons come first.
-      let hasRow: Bool = play.workspace.status(of: play.workspace.focus, in: play.context).buttons.isEmpty
+      let hasRow: Bool = facts.focusedPanel.buttons.isEmpty
       keymap.groups[0].bindings += bindings(for: hint).map { $0.pinned(hasRow) }
     }
     return keymap
@@ -66,7 +72,7 @@ struct RunKeys {
 
   /// The key that says more about free play's latest episode, if there's anything to say.
   private var explanationHint: KeyHint? {
-    let episode: Story.Episode? = play.context.episodes.last
+    let episode: Story.Episode? = facts.context.episodes.last
     if episode?.breach == nil, play.controller.audience == .everyone, !play.world.programProblems.isEmpty {
       return ("!", "Read more")
     }
@@ -77,7 +83,7 @@ struct RunKeys {
   var groups: [Keymap<RunAction>.Group] { MoveBindings(play, keys: self).groups }
 
   private var storyGroup: Keymap<RunAction>.Group {
-    let buttons = play.workspace.buttons(of: .story, in: play.context)
+    let buttons = play.workspace.buttons(of: .story, in: facts.context)
     var followUps = play.isExplaining ? WhyCommand.followUps(in: play) : []
     if play.isExplaining, play.lesson != nil { followUps += bindings(for: ("esc", "Back to the lesson")) }
     return .init(subject: "", bindings: buttons.flatMap { bindings(for: ($0.keys, $0.label)) } + followUps)
@@ -94,9 +100,9 @@ struct RunKeys {
 
   /// What leads the footer while the arrows act on the settings in the action bar.
   private var settingsHint: KeyHint? {
-    guard play.context.hasSettingsBar else { return nil }
+    guard facts.context.hasSettingsBar else { return nil }
     // The settings may have left no room for this key's button.
-    if play.mayExplain, play.layout[.actions] == nil { return (LatestLines.whyKey, "Why?") }
+    if play.mayExplain, facts.layout[.actions] == nil { return (LatestLines.whyKey, "Why?") }
     guard play.workspace.focus == .settings else { return nil }
     let hasSeveral = play.lesson?.page.activity?.allowedSettings.count != 1
     return hasSeveral ? ("up down", "setting") : ("left right", "change")
@@ -137,7 +143,7 @@ struct RunKeys {
       let experiments: [KeyHint] = isFooterCrowded ? [] : experimentsHint
       return [run] + waysBack + [("z", "undo"), ("tab", "views")] + experiments + [leave]
     }
-    let pageItems = play.workspace.pageKeys(in: play.context)
+    let pageItems = play.workspace.pageKeys(in: facts.layout, facts.context)
     let define: [KeyHint] = play.course.glossary.isWithheld ? [] : [(DefineCommand.key, "define")]
     let canJump =
       play.abilities.hasPanels && play.abilities.takesLesson && ContentsCommand.refusal(in: play) == nil
@@ -155,7 +161,7 @@ struct RunKeys {
     {
       items = [run, step] + items.filter { $0.key != "space" }
     }
-    if play.layout.hasTextKey { items.append(("tab", "text")) }
+    if facts.layout.hasTextKey { items.append(("tab", "text")) }
     if lesson.challenge != nil {
       items.append(("0", "start over"))
     } else if lesson.stepIndex > 0 || lesson.pageIndex > 0 {

@@ -54,11 +54,6 @@ extension PlayScreen {
   }
   /// Whether the page would offer a hint if the learner stayed idle.
   var mayOfferHint: Bool { dialog == nil && !controller.isPlaying && lesson?.hasUnopenedHints == true }
-  /// Whether Enter advances the lesson, because the focused panel has no use for it.
-  var advancesLessonOnEnter: Bool {
-    lesson != nil && !workspace.status(of: workspace.focus, in: context).handlesEnter
-  }
-
   /// The read-only state that panels see. Keeping it alive while the session is mutated forces a
   /// copy-on-write.
   var context: ViewContext {

@@ -8,6 +8,7 @@ import TUI
 /// Draws a run: its panels or a comparison, its bars, and any dialog.
 struct PlayView {
   private let play: PlayScreen
+  private let facts: PlayFacts
   private let context: ViewContext
   private let frame: PanelFrame
   private var theme: Theme { frame.theme }
@@ -15,7 +16,8 @@ struct PlayView {
   init(_ play: PlayScreen, theme: Theme, cache: DiagramCache = DiagramCache()) {
     cache.startFrame()
     self.play = play
-    context = play.context
+    facts = PlayFacts(play)
+    context = facts.context
     frame = PanelFrame(scene: context.scene, theme: theme, cache: cache)
   }
 
@@ -24,7 +26,8 @@ struct PlayView {
     if play.presentation != nil, play.dialog == nil {
       return SlideView(play, theme: theme).draw(on: &canvas)
     }
-    let layout = play.workspace.layout(for: canvas.size, in: context)
+    let layout =
+      canvas.size == play.size ? facts.layout : play.workspace.layout(for: canvas.size, in: context)
     if let message = layout.tooSmallMessage {
       canvas.write(message, at: Point(0, 0))
       return
@@ -46,7 +49,7 @@ struct PlayView {
     // A dialog takes every key, so the ones behind it would no longer do what they say.
     if play.dialog != nil { canvas.removeButtons(in: Rect(canvas.size)) }
     // The player has keys of its own.
-    if play.abilities.ownsBars { drawKeys(keys ?? play.shownKeys, on: &canvas, in: layout) }
+    if play.abilities.ownsBars { drawKeys(keys ?? RunKeys(facts).bars.map { _ in }, on: &canvas, in: layout) }
     guard play.dialog != nil, let bottom = layout.barsBottom else { return }
     // The status line stays bright, since a dialog can put its own words there.
     let (area, timeline) = Rect(canvas.size).inset(bottom: 1).split(top: bottom)

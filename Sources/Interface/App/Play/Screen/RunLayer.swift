@@ -16,7 +16,8 @@ enum RunLayer {
 
   /// Finds the top layer. Fails if nothing is open but what the lesson itself shows.
   init?(topOf play: PlayScreen) {
-    let ownPanels = [.diagram] + (play.controller.source.detour?.panels ?? play.context.lessonPanels)
+    let ownPanels =
+      [.diagram] + (play.controller.source.detour?.panels ?? ViewContext.panels(of: play.lesson))
     if play.controller.mode.isComparing {
       self = .comparison
     } else if play.demonstration != nil {
