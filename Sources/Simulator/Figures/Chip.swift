@@ -81,7 +81,9 @@ extension Caption {
     var chips: [Chip] = []
     for row in rows where !row.isEmpty {
       let bare = row.map { $0.standing == nil ? $0.word : $0.text }
-      let forms = [row.map(\.text).joined(separator: " "), bare.joined(separator: " "), bare.joined()]
+      // A value's brackets part it from its neighbors, but a leader's word has none.
+      let packed = row.count > 1 && row.contains { $0.standing == nil } ? [] : [bare.joined()]
+      let forms = [row.map(\.text).joined(separator: " "), bare.joined(separator: " ")] + packed
       for form in forms where !wordings.contains(form) { wordings.append(form) }
       for chip in row where !chips.contains(chip) { chips.append(chip) }
     }

@@ -9,6 +9,8 @@ import TUI
 package struct TitleBar: Pane {
   package var title: String
 
+  /// The harm that's going on, which takes its room from the title if it has to.
+  package var harm: String?
   /// The lesson's current step, counting from 1, or nil outside a lesson.
   package var step: (number: Int, count: Int)?
 
@@ -76,7 +78,9 @@ package struct TitleBar: Pane {
   /// Returns the text at each end, with as much detail as fits.
   private func fittedSpans(width: Int) -> (leading: [Span], trailing: [Span]) {
     let muted = theme.style(.muted)
-    let heading = [Span(title, Style(attributes: .bold))]
+    let warning: [Span] = harm.map { [Span("   ! \($0)", theme.style(.waiting).adding(.bold))] } ?? []
+    let room: Int = harm == nil ? .max : max(8, width - 3 - Self.width(of: warning + clock))
+    let heading = [Span(title.truncated(to: room), Style(attributes: .bold))] + warning
     let key = key.map { KeyCaps.spans(of: $0, theme: theme) + [Span("  ")] } ?? []
     let notices = notices.map { Span($0 + "   ", theme.style(.waiting)) } + key
     let speed = speed.map { [Span($0 + "   ", muted)] } ?? []
@@ -103,6 +107,7 @@ package struct TitleBar: Pane {
     if fitting == nil, step != nil, titleRoom >= 14 {
       return ([Span(title.truncated(to: titleRoom), heading[0].style)], notices + clock)
     }
+    if fitting == nil, harm != nil, self.notices.isEmpty { return (heading, clock) }
     // Next to tabs, whose run or view this is matters more than whether it's playing.
     if fitting == nil, !notices.isEmpty, !isLearnersTurn, !isSolved {
       return (heading, notices + clock.suffix(1))

@@ -47,6 +47,12 @@ struct DiagramPanel: Panel {
       let offers = isGoalOpen ? context.run.legalMoves(in: context.lesson).offeredRequests : nil
       return (offers ?? []).compactMap { if case .call(_, let words) = $0.command { words } else { nil } }
     }
+    // Under free play's picture, the story gives the reason for any harm.
+    if context.lesson == nil, context.hasScreen, !context.isReplay,
+      context.episodes.last?.ongoingProblem != nil
+    {
+      return diagram?.removingCaptions { $1 == nil && [.waiting, .bad].contains($0.state) }
+    }
     guard context.isPredictionOpen || openingCaptions != nil || isGoalOpen else { return diagram }
     return diagram?.removingCaptions { caption, node in
       // A muted caption explains how the system works, and often how it fails.

@@ -101,7 +101,7 @@ package struct LatestLines: Pane {
       return [StoryItem(text: "The story is catching up…", state: .muted)]
     }
     guard let episode = context.episodes.last, !episode.isOver, episode.hasMoves else { return [] }
-    let harms: [String] = episode.impact.harms
+    let harms: [String] = episode.impact.liveHarms
     let full: [String] = harms.indices.prefix(isDated ? .max : 1).map { harms[...$0].joined(separator: " ") }
     // The color already says that it's still going on.
     return (episode.impact.briefHarms.reversed() + full).map {
@@ -155,6 +155,18 @@ package struct LatestLines: Pane {
         .draw(on: &canvas, in: area)
       theme.applyASCIIFallback(&canvas, in: rect)
     }
+  }
+}
+
+extension ViewContext {
+  /// What free play's title says while harm goes on, such as `Stuck for 3.0 s`.
+  package var ongoingHarm: String? {
+    guard lesson == nil, let episode = episodes.last, episode.isStillHarmful else { return nil }
+    guard let problem = episode.ongoingProblem else {
+      return episode.hasMoves && !episode.impact.harms.isEmpty ? "Degraded" : nil
+    }
+    let length: Duration = now - (problem.first.conditionStart ?? problem.first.date)
+    return problem.label + (length < .seconds(1) ? "" : " for \(abbreviated(length))")
   }
 }
 

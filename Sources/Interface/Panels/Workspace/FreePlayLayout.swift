@@ -33,6 +33,9 @@ struct FreePlayLayout {
 
     /// Whether the picture should keep the rows for its charts, which are flat unless it's under load.
     var prefersCharts: Bool = false
+
+    /// Whether the picture already is a space-time diagram.
+    var showsSequence: Bool = false
   }
 
   /// A view that wants more rows than this takes those of the story, too.
@@ -79,7 +82,8 @@ struct FreePlayLayout {
     let (tabs, rest) = body.split(top: isTall || mainView != nil ? 1 : 0)
     if !tabs.isEmpty { panels[.tabs] = tabs }
     let area: Rect = rest.inset(top: isTall ? 1 : 0)
-    let columns: Int = mainView == nil && (needs.hasStory || sideView != nil) ? sideColumns : 0
+    let columns: Int =
+      mainView == nil && (needs.hasStory && !needs.showsSequence || sideView != nil) ? sideColumns : 0
     let actionRows: Int = actions.isSingleRow && mainView != nil ? 1 : actions.rows(on: window)
     let (left, side) = area.inset(bottom: actionRows).split(right: columns)
     placeRows(in: left, lendingRowToMenu: actions.isMenuOpen, reservesStatus: !actions.isSingleRow)

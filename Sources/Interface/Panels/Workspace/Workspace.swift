@@ -57,6 +57,8 @@ package struct Workspace: Sendable {
   /// Whether any panel needs another `refresh` to catch up with the run.
   package private(set) var isLoading: Bool = false
 
+  /// In a large window, the kind of picture as of the last refresh. Only a move or a choice can change it.
+  private var figure: (picture: PictureChoice?, generation: Int, isSequence: Bool)?
   /// Who was looking at the last refresh.
   private var audience = Audience.everyone
 
@@ -83,6 +85,11 @@ package struct Workspace: Sendable {
     if audience != context.audience {
       audience = context.audience
       for index in panels.indices { _ = panels[index].handle(.audienceChanged, in: context) }
+    }
+    let isKnown: Bool = figure?.generation == context.generation && figure?.picture == context.picture
+    if !isKnown, LiveSpaceTime.columns(on: context.size) > 0 {
+      let main: (any Figure)? = context.run.declaredDiagram(picture: context.picture)?.figures.first
+      figure = (context.picture, context.generation, main is SequenceFigure)
     }
     let indices = unconcealedIndices(in: context)
     for index in indices { panels[index].refresh(in: context) }
@@ -197,7 +204,9 @@ package struct Workspace: Sendable {
       }
       let companions = companions(in: context)
       var layout = ScreenLayout(stage: replayArea, companions: companions, tabs: tabs(in: context))
-      if companions.isEmpty, context.run.hasStory { layout.placeLiveSpaceTime(on: context.size) }
+      if companions.isEmpty, context.run.hasStory, figure?.isSequence != true {
+        layout.placeLiveSpaceTime(on: context.size)
+      }
       return layout
     }
     let size = size ?? context.size
@@ -237,7 +246,7 @@ package struct Workspace: Sendable {
       statusRows: { rows(for: $1 ? context.status?.besideStory : context.status, width: $0) },
       keptStoryRows: lines.keptRows(width:), clocks: context.clocks, hasChosenClocks: clocks.kind != nil,
       isRewound: context.isRewound, isDraggingTimeline: draggedPanel == .timeline,
-      prefersCharts: context.isUnderLoad)
+      prefersCharts: context.isUnderLoad, showsSequence: figure?.isSequence == true)
   }
 
   private func rows(for status: StatusLine?, width: Int) -> Int {

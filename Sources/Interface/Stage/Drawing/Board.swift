@@ -83,6 +83,10 @@ package struct Board {
     for cell in cells { occupancy[cell].isLit = true }
   }
 
+  mutating func restyle(_ cell: Point, _ change: (Style) -> Style) {
+    if bounds.contains(cell) { canvas[cell].style = change(canvas[cell].style) }
+  }
+
   /// Lights up an area, and makes it stand out even if it's healthy and therefore muted.
   mutating func emphasize(_ area: Rect) {
     light(area.cells)
@@ -252,10 +256,9 @@ package struct Board {
       let width = text.columns
       for spot in spots where width <= spot.maxWidth {
         let area = spot.area(width: width)
-        guard (region ?? bounds).encloses(area), occupancy.hasRoom(for: area, over: cover, margin: margin)
-        else {
-          continue
-        }
+        guard (region ?? bounds).encloses(area), occupancy.hasRoom(for: area, over: cover, margin: margin),
+          !wouldTouch(text, in: area)
+        else { continue }
         if let style {
           overwrite(text, style, at: area.origin)
         } else {
@@ -400,9 +403,9 @@ package struct Board {
   mutating func arrowhead(
     on cells: [Point], upTo fraction: Double = 1, into target: Rect? = nil, style: Style
   ) -> Point? {
-    guard let index = cells.prefix(Int(Double(cells.count) * fraction)).lastIndex(where: isFree) else {
-      return nil
-    }
+    let reach = cells.prefix(Int(Double(cells.count) * fraction))
+    guard let index = reach.lastIndex(where: { occupancy[$0].content != .gap && !occupancy[$0].isReserved })
+    else { return nil }
     let tip = cells[index]
     // A sloping line moves in uneven steps, so it takes a few of them to tell where it's going.
     let (before, after) = occupancy[tip].arms.isEmpty ? (2, 2) : (1, 0)

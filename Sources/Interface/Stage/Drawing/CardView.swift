@@ -79,14 +79,16 @@ struct CardView {
   /// Draws the name alone, and returns its area.
   @discardableResult
   func drawChip(on board: inout Board, at point: Point, _ alignment: Board.Alignment = .left) -> Rect {
-    let area = board.write(spans(of: title, nameStyle), at: point, alignment)
+    let suffix: String = keyPrefix != nil ? "" : isSelected ? faultMarker ?? " " : " "
+    let area = board.write([Span(title + suffix, highlight ?? nameStyle)], at: point, alignment)
     let before: Point = Point(area.x - 1, area.y)
-    if isSelected, number != nil, !isRepeat, let faultMarker, board.isEmpty(before),
+    if isSelected, keyPrefix != nil, !isRepeat, let faultMarker, board.isEmpty(before),
       board.content(at: before.moved(.left)) != .text
     {
       board.put(faultMarker.unicodeScalars.first ?? "×", theme.style(state), at: before)
     }
-    register(area, markerX: area.x + (number?.columns ?? 0), on: &board)
+    markKey(ofNameAt: Point(area.x + title.columns - name.columns, area.y), on: &board)
+    register(area, markerX: area.x + (keyPrefix?.columns == 2 ? 1 : 0), on: &board)
     return area
   }
 
@@ -111,13 +113,14 @@ struct CardView {
   @discardableResult
   func drawName(on board: inout Board, at point: Point, _ alignment: Board.Alignment = .left) -> Rect {
     let area = board.write([Span(name, highlight ?? nameStyle)], at: point, alignment)
-    if let number, isSelected || faultMarker == nil,
-      board.isFree(Rect(x: area.x - 3, y: area.y, width: 3, height: 1))
-    {
-      board.overwrite(number + separator, theme.style(.accent), at: Point(area.x - 2, area.y))
+    let hasRoom: Bool = board.isFree(Rect(x: area.x - 3, y: area.y, width: 3, height: 1))
+    let prefix: String = hasRoom || keyPrefix == nil ? String(title.dropLast(name.count)) : marker ?? " "
+    let start: Int = area.x - prefix.columns
+    for (x, symbol) in zip(start..., prefix) where symbol != " " {
+      board.overwrite("\(symbol)", theme.style(state), at: Point(x, area.y), as: .shape)
     }
-    if let marker { board.overwrite(marker, theme.style(state), at: Point(area.x - 1, area.y), as: .shape) }
-    register(area, markerX: area.x - 1, on: &board)
+    if hasRoom || keyPrefix == nil { markKey(ofNameAt: area.origin, on: &board) }
+    register(area, markerX: keyPrefix?.columns == 2 ? area.x - 1 : start, on: &board)
     return area
   }
 
@@ -136,17 +139,16 @@ struct CardView {
     } else if !board.isFree(rect) {
       board.map.defects.append(.overlap(name))
     }
-    let unselectedBorder: BorderKind = node?.condition == .up ? .rounded : .dashed
-    board.box(rect, borderStyle, kind: isSelected ? .heavy : unselectedBorder)
+    board.box(rect, borderStyle, kind: node?.condition == .up ? .rounded : .dashed)
     let tagText = tagText(inBoxOfWidth: rect.width)
-    let hasMargins = number != nil && rect.width - (tagText.map { $0.columns + 3 } ?? 0) >= chipWidth + 4
-    let showsFault: Bool = hasMargins || isSelected || node?.condition == .down && rect.height > 2
-    let title = number.flatMap { showsFault ? "\($0)\(isSelected ? "►" : separator)\(name)" : nil } ?? title
-    let margin: String = isSelected ? " " : faultMarker ?? " "
-    var x = rect.x + 1
-    for span in spans(of: hasMargins ? " \(title)\(margin)" : title, theme.style(state).adding(.bold)) {
-      x = board.overwrite(span.text, span.style, at: Point(x, rect.y))
-    }
+    let room: Int = rect.width - 2 - (tagText.map { $0.columns + 3 } ?? 0)
+    // Without room for both margins, the one that parts the name from the border's line matters more.
+    let margined: String =
+      [title + " ", title.drop { $0 == " " } + " ", title].first { $0.columns <= room } ?? title
+    let start: Point = Point(rect.x + 1, rect.y)
+    board.overwrite(margined, highlight ?? theme.style(state).adding(.bold), at: start)
+    let nameX: Int = start.x + margined.columns - name.columns - (margined == title ? 0 : 1)
+    markKey(ofNameAt: Point(nameX, rect.y), on: &board)
     if let tag = card.tag, let text = tagText, !text.isEmpty {
       let point = Point(rect.maxX - text.columns - 4, rect.y)
       board.overwrite(" \(text) ", theme.style(tag.state).adding(.bold), at: point)
@@ -259,39 +261,41 @@ struct CardView {
     node?.condition == .up && !options.hides(card.node) ? card.countdown : nil
   }
 
-  private var number: String? { options.numbers[card.node].map(String.init) }
+  private var number: Int? { options.numbers[card.node] }
 
-  /// What follows the number. Among names such as P0 and P6, a bare number would look like another ID.
-  private var separator: String {
-    let names = scene.roster.nodes
-    let prefix = name.prefix(while: \.isLetter)
-    let ids = names.compactMap { $0.hasPrefix(prefix) ? Int($0.dropFirst(prefix.count)) : nil }
-    return ids.count == names.count && ids != names.indices.map { $0 + 1 } ? ")" : " "
+  /// Where the node's key is in its name, if it's the number that the name ends in.
+  private var keyOffset: Int? {
+    let own: String = scene.roster.name(card.node)
+    let digits: Int = own.reversed().prefix(while: \.isNumber).count
+    return name.hasPrefix(own) && digits == 1 && Int(own.suffix(1)) == number ? own.count - 1 : nil
   }
 
-  /// The name with a column on each side. The one after it shows a fault that the selection has displaced.
-  /// If the node has a number, both columns go in front. A fault that no word names takes the number's, since
-  /// between the two, it would read as multiplication.
+  /// Any other key goes before the name. A console with eight colors has no superscripts.
+  private var keyPrefix: String? {
+    guard let number, keyOffset == nil else { return nil }
+    let isPlain: Bool =
+      theme.glyphs == .ascii || !theme.palette.hasSubtleColors && theme.palette.variant != .mono
+    return isPlain ? "\(number):" : String(Array("⁰¹²³⁴⁵⁶⁷⁸⁹")[number])
+  }
+
+  /// The name after its marker and its key. A key with a colon leaves no column for a marker, so the
+  /// selection takes the colon's place, and a fault that no word names takes the key's.
   private var title: String {
-    if let number {
-      guard let faultMarker, !isFaultNamed, !isRepeat, !isSelected else {
-        return "\(number)\(isSelected ? "►" : separator)\(name)"
-      }
-      return "\(faultMarker) \(name)"
-    }
-    return "\(marker ?? " ")\(name)\(isSelected ? faultMarker ?? " " : " ")"
+    guard let number, keyPrefix?.columns == 2 else { return "\(marker ?? " ")\(keyPrefix ?? "")\(name)" }
+    if isSelected { return "\(number)►\(name)" }
+    return faultMarker.flatMap { isFaultNamed || isRepeat ? nil : "\($0) \(name)" } ?? "\(number):\(name)"
   }
 
-  /// Returns a title in the given style, with the node's number in the color of a key.
-  private func spans(of title: String, _ style: Style) -> [Span] {
-    guard highlight == nil, !style.attributes.contains(.reverse), let digit = number?.first,
-      let index = title.firstIndex(where: { $0 != " " }), title[index] == digit
-    else {
-      return [Span(title, highlight ?? style)]
+  /// Gives the node's key the look of one, once its name has been drawn.
+  private func markKey(ofNameAt start: Point, on board: inout Board) {
+    guard let offset = keyOffset ?? keyPrefix.map({ -$0.columns }) else { return }
+    board.restyle(Point(start.x + offset, start.y)) { style in
+      let isFilled: Bool = style.attributes.contains(.reverse)
+      let colored: Style =
+        isFilled || theme.palette.variant == .mono ? style : theme.style(.accent).adding(.bold)
+      return keyOffset == nil || theme.palette.hasSubtleColors && !isFilled
+        ? colored : colored.adding(.underline)
     }
-    return [
-      Span(String(title[...index]), theme.style(.accent)), Span(String(title[index...].dropFirst()), style),
-    ]
   }
 
   private var state: State {
@@ -315,16 +319,19 @@ struct CardView {
 
   /// The style of the name if the node is selected or in the spotlight. Neither hides a fault's color.
   private var highlight: Style? {
-    if isSelected, !isTroubled { return theme.style(.selection) }
+    if isSelected, !isTroubled {
+      return theme.palette.hasSubtleColors ? theme.style(.accent).adding(.bold) : theme.style(.selection)
+    }
     guard isSelected || isLit, !isAiling else { return nil }
     // A white name would look like a state of its own, so the spotlight only strengthens a color.
     if [.normal, .muted, .strong].contains(state) { return nil }
+    // Only a leader, a fault or a value is filled.
+    if isSelected, !isLit, node?.condition == .up, theme.palette.hasSubtleColors { return nil }
     return theme.style(state).adding(.reverse).adding(.bold)
   }
 
   private var borderStyle: Style {
     if isTroubled { return theme.style(state) }
-    if isSelected { return theme.style(.focusedFrame) }
     return state == .normal && !isLit ? theme.style(.frame) : theme.style(state)
   }
 

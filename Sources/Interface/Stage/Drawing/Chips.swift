@@ -68,14 +68,17 @@ extension Board {
   /// cuts visible. Returns its area, or nil if it doesn't fit.
   ///
   /// - Parameter style: The style of a selection or a fault, which replaces the value's own.
-  mutating func ride(_ value: Caption, on wire: ArraySlice<Point>, at index: Int, style: Style? = nil)
+  mutating func ride(
+    _ value: Caption, on wire: ArraySlice<Point>, at index: Int, avoiding others: Set<Point> = [],
+    style: Style? = nil
+  )
     -> Rect?
   {
     let width = value.text.columns
     let nearby = wire.indices.clamped(to: index - width..<index + width + 1)
     let spots = nearby.sorted { (abs($0 - index), $0) < (abs($1 - index), $1) }.map {
       Spot(wire[$0], .center)
-    }
+    }.filter { others.isDisjoint(with: $0.area(width: width).cells) }
     let region: Rect = bounds.inset(left: 1, right: 1)
     return label(value, at: outsideLogs(spots, for: value), over: .lines, within: region, style: style)
   }

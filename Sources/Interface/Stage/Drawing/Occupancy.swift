@@ -20,6 +20,8 @@ struct Occupancy {
     /// The point at which a link is cut.
     case cut
     case text
+    /// The blank beside a word, which lines and messages keep out of if they can.
+    case gap
   }
 
   /// What one cell holds.
@@ -45,10 +47,10 @@ struct Occupancy {
     /// Whether it's free and has nothing in it.
     var isEmpty: Bool { if case .empty = content { !isReserved } else { false } }
 
-    /// Whether it holds an arrowhead or a cut, which lines and messages leave visible.
+    /// Whether it holds an arrowhead, a cut or a gap, which lines and messages leave visible.
     var isMarker: Bool {
       switch content {
-      case .arrowhead, .cut: true
+      case .arrowhead, .cut, .gap: true
       default: false
       }
     }
@@ -154,7 +156,8 @@ extension Occupancy.Cover {
     // Boxes and walls reserve their own cells, which doesn't keep their own labels out.
     case (.border, let content): content == .border
     case (.wall, .wall): true
-    case (_, .empty), (.anything, _), (.background, .background), (.lines, .background), (.lines, .line):
+    case (_, .empty), (_, .gap), (.anything, _), (.background, .background), (.lines, .background),
+      (.lines, .line):
       !occupant.isReserved
     default: false
     }

@@ -66,6 +66,7 @@ package struct StagePane: Pane {
       LinkMarks.draw(on: &board, in: visible, captions: diagram.messages)
       if options.showsBacklogs { NodeMarks.drawBacklogs(on: &board) }
       if !options.isPreview { NodeMarks.drawCountdowns(on: &board) }
+      board.spaceWords()
     }
     if options.spotlight.isOn, rect.height > 1 {
       // Nothing moves at a pause, and the callout may point at a message.

@@ -55,6 +55,8 @@ package struct Traffic {
 
   /// Draws the messages, and the streams that stand for traffic at a rate.
   func draw(at time: Instant, on board: inout Board) {
+    let textCount: Int = board.map.texts.count
+    defer { board.spaceWords(from: textCount) }
     for stream in board.map.streams { stream.draw(at: time, on: &board) }
     var dots = sampleDots(on: board)
     // A dot without a visible link doesn't show where it's going. Give it an arrow, or drop it if routine.
@@ -191,7 +193,7 @@ package struct Traffic {
       let open = route.indices.filter { board.isOpen(route[$0]) && !board.isMarker(route[$0]) }
       if isRoutine, open.count < Traffic.minRoutineCells { return nil }
       let mustShow = isSingledOut || message.isStalled || message.isCorrupt
-      let lastResort = mustShow ? route.firstIndex(where: board.isOpen) : nil
+      let lastResort = route.firstIndex { mustShow ? board.isOpen($0) : board.content(at: $0) == .gap }
       let hereOrBehind = open.last { $0 <= index }
       guard let nearest = hereOrBehind ?? open.first ?? lastResort else { return nil }
       var dot = self

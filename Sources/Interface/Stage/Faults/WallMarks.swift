@@ -100,7 +100,12 @@ enum WallMarks {
       if let end, board.isOpen(end) {
         board.put(board.theme.glyph(.lost), board.theme.style(Role.bad), at: end, as: .cut)
       }
-      if let value, fits, let area = board.ride(value, on: path, at: index) {
+      // At rest where another wire crosses, it would seem to be traveling along that one.
+      let others: Set<Point> = progress < 1 ? [] : board.map.routeCells.subtracting(path)
+      if let value, fits,
+        let area = board.ride(value, on: path, at: index, avoiding: others)
+          ?? board.ride(value, on: path, at: index)
+      {
         markLost(area, on: path, hasArrived: progress == 1, board: &board)
       } else if let value, let end {
         // Without the word, the chip would seem to be the crashed node's own.

@@ -106,7 +106,13 @@ extension Simulation<Shop> {
   /// The share of the users' requests that succeeded in the last three seconds.
   var successHeadline: Headline {
     let outcomes = ledger.outcomes
-    let (succeeded, total) = latestShare { outcomes.counts(inLast: 3, at: $0) }
+    var (succeeded, total) = latestShare { outcomes.counts(inLast: 3, at: $0) }
+    // The first failure can't wait for its second to end.
+    let latest = outcomes.counts(inLast: 3, at: now + .seconds(1))
+    if succeeded == total, latest.succeeded < latest.total {
+      succeeded = latest.succeeded
+      total = latest.total
+    }
     let state: State =
       if succeeded * 100 >= total * 99 {
         .normal
@@ -119,7 +125,10 @@ extension Simulation<Shop> {
       .share(Percentage(succeeded, of: total)), "of requests succeed", detail: "over the last 3 s",
       state: state)
     if total == 0 { return headline.unsampled(since: outcomes.lastTime) }
-    return headline.sampled(at: outcomes.lastTime, now: now)
+    // With steady traffic, a long silence means that every request is hanging, and has yet to time out.
+    let silence: Duration =
+      succeeded < total ? .seconds(3) : .seconds(12) / max(4, min(24, system.users.rate))
+    return headline.sampled(at: outcomes.lastTime, now: now, maxAge: silence)
   }
 
   var failureHeadline: Headline {

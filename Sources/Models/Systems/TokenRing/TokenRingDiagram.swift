@@ -33,9 +33,7 @@ extension TokenRing: Illustrated {
       }
     let passCount = run.witness(Handoffs.self).count
     let tokens = Headline(
-      count: tokenCount, "token", "in the ring",
-      detail: tokenCount == 1 && ring.remark != nil ? "stuck" : "", state: ring.remark == nil ? .normal : .bad
-    )
+      count: tokenCount, "token", "in the ring", state: ring.remark == nil ? .normal : .bad)
     let passes = Headline(count: passCount, "handoff", "so far")
     let captions = MessageCaptions(caption: caption)
     return Diagram(headlines: [tokens, passes], ring, messages: captions)

@@ -45,10 +45,12 @@ extension Story {
     }
 
     /// Whether its harm is still being done at the playhead.
-    package var isStillHarmful: Bool {
-      guard !isOver else { return false }
-      return impact.isOngoing
-        || problems.contains { $0.end == nil && !$0.isBreach && $0.concern.severity != .notable }
+    package var isStillHarmful: Bool { !isOver && impact.isOngoing || ongoingProblem != nil }
+
+    /// The gravest of the conditions that are doing harm at the playhead.
+    package var ongoingProblem: Problem? {
+      problems.filter { !isOver && $0.end == nil && !$0.isBreach && $0.concern.severity != .notable }
+        .max { $0.concern.severity < $1.concern.severity }
     }
 
     package var hasMoves: Bool { lines.contains { $0.entry.intervention != nil } }

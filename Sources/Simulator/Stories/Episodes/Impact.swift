@@ -95,14 +95,19 @@ package struct Impact: Equatable, Sendable {
   /// The sentences on what went badly, which make the headline.
   package var harms: [String] { lostRequirement?.sentences ?? harms { sentences[$0] } }
 
+  /// The same for a run that's being watched, which leads with what's still going on.
+  package var liveHarms: [String] { lostRequirement?.sentences ?? harms(in: liveOrder) { sentences[$0] } }
+
   /// The same, for a place that already says that they're still going on.
   package var briefHarms: [String] {
-    lostRequirement.map { [$0.sentences[0]] } ?? harms { briefSentences[$0] ?? sentences[$0] }
+    lostRequirement.map { [$0.sentences[0]] } ?? harms(in: liveOrder) { briefSentences[$0] ?? sentences[$0] }
   }
 
-  private func harms(wordedBy sentence: (Int) -> String?) -> [String] {
+  private var liveOrder: [Int] { indicators.indices.sorted { costs[$0].isOngoing && !costs[$1].isOngoing } }
+
+  private func harms(in order: [Int]? = nil, wordedBy sentence: (Int) -> String?) -> [String] {
     [loss, unmeasuredHarm].compactMap(\.self)
-      + indicators.indices.filter { !usual.contains($0) }.compactMap(sentence)
+      + (order ?? Array(indicators.indices)).filter { !usual.contains($0) }.compactMap(sentence)
       + [silence, sentences.count > 1 ? nil : waiting].compactMap(\.self)
   }
 

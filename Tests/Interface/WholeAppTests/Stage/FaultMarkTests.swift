@@ -176,10 +176,10 @@ import Testing
       $0.selection = .node(NodeID(1))
       $0.numbers = [NodeID(1): 7]
     }
-    #expect(text.contains("7►\(name)") || text.contains("7×\(name)"))
+    #expect(text.contains("►⁷\(name)") || text.contains("7►\(name)"))
   }
 
-  @Test(arguments: [("elections", "2)P1"), ("chord", "2)N8"), ("raft", "2 n2")])
+  @Test(arguments: [("elections", "²P1"), ("chord", "²N8"), ("raft", "╭ n2 ")])
   func `a digit is set apart from a name that has another number`(system: String, title: String) throws {
     #expect(picture(of: try world(system)) { $0.numbers = [NodeID(1): 2] }.contains(title))
   }

@@ -92,6 +92,7 @@ struct PlayView {
     case .title:
       var bar = RunTitle(controller: play.controller).bar(now: context.now, theme: theme)
       bar.isPlaying = play.isAnimating
+      if !context.isComparing { bar.harm = context.ongoingHarm }
       if play.abilities.takesLesson, ContentsCommand.refusal(in: play) == nil {
         bar.stepKey = Key(ContentsCommand.key)
       }

@@ -3,7 +3,7 @@ import Figures
 import Stage
 import TUI
 
-/// The latest messages and lines of the story, which scroll by next to the picture in a large window.
+/// The latest messages and moves, which scroll by next to the picture in a large window.
 ///
 /// It has no state and reads only the end of the trace, so it costs nothing between redraws of the text.
 package struct LiveSpaceTime: Pane {

@@ -112,9 +112,11 @@ struct StoryDiagram: Sendable {
         messages.remarks[transit.name] ?? Self.lateness(of: transit, among: framing.lines, in: world)
       let isUnmarkedCopy = transit.name.copy != nil && transit.outcome != .received
       let isWide = wide.contains(transit.name)
+      // Without their contents, all the losses of one kind on a link share a row.
+      let isFolded = framing.liveEnd != nil && transit.outcome == .lost
       let arrow = Arrow(
         links: [(transit.name.from, transit.name.to)],
-        caption: isWide ? wording.kind(of: transit) : wording.caption(of: transit),
+        caption: isWide || isFolded ? wording.kind(of: transit) : wording.caption(of: transit),
         outcome: transit.outcome, fate: wording.fate(of: transit),
         remark: isUnmarkedCopy ? "a duplicate" : isWide ? nil : remark,
         attempts: messages.attemptNumbers[transit.name].map { [$0] } ?? [])

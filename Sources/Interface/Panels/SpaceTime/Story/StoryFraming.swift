@@ -102,10 +102,10 @@ struct StoryFraming: Equatable, Sendable {
     title = "the story"
   }
 
-  /// Frames the end of a story, with whatever was sent shortly before a record.
+  /// Frames the last moves of a story, which tells the rest nearby, with whatever was sent shortly before a record.
   init(latestOf story: [Story.Line], upTo record: Int) {
     zoom = .move
-    lines = story.suffix(Self.maxExplained)
+    lines = story.suffix(Self.maxExplained).filter { $0.entry.command != nil }
     explained = []
     focus = nil
     isSelected = false

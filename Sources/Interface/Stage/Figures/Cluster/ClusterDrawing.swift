@@ -147,9 +147,10 @@ extension Cluster: DrawableFigure {
   {
     func fits(_ title: String) -> Bool { title.columns + 2 <= slot.rect.width }
     let name = board.scene.roster.name(slot.node)
-    if board.scene.roster.isClient(slot.node), fits("client \(name)") { return "client \(name)" }
     if slot.format.lines == 0 { return showsMarks(in: board.theme) ? name + member.mark : name }
-    guard let tag = member.card.tag?.shortText, fits("\(name) \(tag)") else { return name }
+    guard !board.scene.roster.isClient(slot.node), let tag = member.card.tag?.shortText,
+      fits("\(name) \(tag)")
+    else { return name }
     return "\(name) \(tag)"
   }
 
@@ -177,7 +178,7 @@ extension Cluster: DrawableFigure {
         // Small cards are so close together that a remark between them could be about any of them.
         if anchor.height == 3, anchor.width <= 16 {
           let border = Spot(centeredOn: anchor, y: anchor.maxY - 1, width: anchor.width - 2)
-          if board.label(remark.caption, at: [border], over: .border) != nil { return }
+          if board.label(remark.caption.padded, at: [border], over: .border) != nil { return }
         }
         for caption in remark.caption.alternatives {
           if board.label(caption, at: spots, over: .nothing, margin: 1, within: rect) != nil { break }

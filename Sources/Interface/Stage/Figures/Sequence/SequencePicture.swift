@@ -86,7 +86,10 @@ private struct SequencePicture {
     let card = CardView(column.lifeline.card, on: board)
     let left = column.cardX - column.width / 2
     guard layout.columns.cardRows > 0, !group.contains(where: { $0.node == column.node }) else {
-      card.drawChip(on: &board, at: Point(column.x - card.chipWidth / 2, rect.y))
+      let chip: Rect = card.drawChip(on: &board, at: Point(column.x - card.chipWidth / 2, rect.y))
+      // A group's border would run into the name.
+      let after: Point = Point(chip.maxX, chip.y)
+      if board.canvas[after].scalar == "─" { board.overwrite(" ", .plain, at: after, as: .gap) }
       return
     }
     let area = Rect(x: left, y: rect.y, width: column.width, height: layout.columns.headerHeight)

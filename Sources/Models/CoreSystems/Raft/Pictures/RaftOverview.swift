@@ -150,7 +150,7 @@ struct RaftOverview<S: RaftSystem> {
     }
     let remarks = leaders.compactMap { leader -> Remark? in
       if run.isStale(leader) {
-        let caption = Caption("Stale: still thinks it leads", or: "Stale leader", state: .waiting)
+        let caption = Caption("Stale: still thinks it leads", or: "Stale leader", "Stale", state: .waiting)
         return Remark(caption, about: leader.id)
       }
       guard isRunning(leader), !reachesQuorum(leader) else { return nil }

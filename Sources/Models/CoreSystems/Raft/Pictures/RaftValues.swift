@@ -62,7 +62,7 @@ struct RaftValues<S: RaftSystem> {
     if server.role == .leader, !server.hasJustWon {
       let leader = Chip.leader("LEADER")
       card.lines[0] = line(state: .strong) {
-        Caption(shortening: [[leader] + $0, [leader, $0[0]]], or: [leader])
+        Caption(chips: [[leader] + $0, [leader, $0[0]], [leader]])
       }
     } else if server.role == .follower, server.mayCampaign,
       server.leader != nil || server.disk.votedFor == nil
