@@ -39,7 +39,7 @@ extension LessonLibrary {
     let next = (headers[start...] + headers[..<start]).first {
       $0.id != id && progress.state(of: $0.id) != .done
     }
-    if let part = track.parts.first(where: { $0.lessons.contains(id) }),
+    if next != nil || !track.hasTest, let part = track.parts.first(where: { $0.lessons.contains(id) }),
       part.lessons.allSatisfy({ $0 == id || isTaken($0) }), id == part.lessons.last || !isTaken(id)
     {
       return (.review(.finishLine(part, next: next?.id)), "\(part.heading): the finish line")

@@ -146,7 +146,7 @@ package struct Review: Screen {
 
   package var keymap: Keymap<Action> {
     var label = challenge == nil ? "continue" : "start"
-    if !nextSteps.isEmpty { label = stage == .ending ? "finish" : "retake" }
+    if !nextSteps.isEmpty, followingLesson == nil { label = stage == .ending ? "finish" : "retake" }
     let proceed = Binding("enter", label, .proceed, command: "next")
     var footer = [proceed]
     var others = [
@@ -239,8 +239,11 @@ package struct Review: Screen {
       status = "Pick an option first: press its number."
       return []
     }
-    return challenge.map { [.openLesson($0.id, step: nil)] } ?? advance()
+    return (challenge?.id ?? followingLesson).map { [.openLesson($0, step: nil)] } ?? advance()
   }
+
+  /// The ID of the lesson that a finish line leads to.
+  private var followingLesson: String? { if case .lesson(let id, _)? = nextSteps.first { id } else { nil } }
 
   /// Notes whether the learner has won the current challenge, given the run that they're playing.
   mutating func observe(_ run: LessonRun?) {
@@ -320,7 +323,8 @@ package struct Review: Screen {
     case .results:
       "Press a lesson's number to open it, or \(key: .enter) "
         + (hasJustPassedTrack ? "to continue." : "to finish.")
-    case .ending: "Press a number to go there, or \(key: .enter) to finish."
+    case .ending:
+      "Press a number to go there, or \(key: .enter) to \(followingLesson == nil ? "finish" : "continue")."
     }
   }
 

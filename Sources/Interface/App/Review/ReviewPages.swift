@@ -47,14 +47,15 @@ extension Review {
   }
 
   private var ending: LessonView {
-    let (name, advice, skills): (String, String, [String]) =
+    let (feat, advice, skills): (String, String, [String]) =
       switch purpose {
-      case .trackTest(let track, _, _): ("the \(track.name) track", track.closingAdvice ?? "", track.skills)
+      case .trackTest(let track, _, _):
+        ("finished the \(track.name) track", track.closingAdvice ?? "", track.skills)
       case .finishLine(let part, _):
-        ("all \(counted(part.lessons.count, "lesson"))", part.advice, part.skills)
+        ("reached the finish line", part.advice, part.skills)
       default: ("", "", [])
       }
-    var view = page("You've finished \(name)", advice.isEmpty ? [] : [advice], links: nextSteps.map(\.label))
+    var view = page("You've \(feat)", advice.isEmpty ? [] : [advice], links: nextSteps.map(\.label))
     if !skills.isEmpty { view.recap = [.heading("You can now")] + skills.map(ProseLine.item) }
     view.linksHeading = "Where next?"
     return view

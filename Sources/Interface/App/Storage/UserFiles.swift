@@ -215,12 +215,14 @@ package struct UserFiles: Sendable {
   /// Returns the recordings, newest first. Anything that isn't a regular file is skipped.
   package func listRecordings() -> [RecordingEntry] { Self.listRecordings(in: recordingsPath) }
 
-  /// Returns those, along with the work on any assignments. A hosted student finds that in each assignment.
+  /// Returns the course's recordings and the assignments', newest first. It leaves out a hosted student's
+  /// assignments, and any that several students have worked on from this account.
   package func listAllRecordings() -> [RecordingEntry] {
     func contents(of folder: String) -> [String] {
       ((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []).map { "\(folder)/\($0)" }
     }
-    let students: [String] = seat == nil ? contents(of: path(of: .assignments)).flatMap(contents) : []
+    let assignments: [String] = seat == nil ? contents(of: path(of: .assignments)) : []
+    let students: [String] = assignments.map(contents).filter { $0.count == 1 }.map { $0[0] }
     let assigned: [RecordingEntry] = students.flatMap {
       Self.listRecordings(in: "\($0)/\(StateItem.recordings)")
     }

@@ -79,7 +79,8 @@ package struct TitleBar: Pane {
   private func fittedSpans(width: Int) -> (leading: [Span], trailing: [Span]) {
     let muted = theme.style(.muted)
     let warning: [Span] = harm.map { [Span("   ! \($0)", theme.style(.waiting).adding(.bold))] } ?? []
-    let room: Int = harm == nil ? .max : max(8, width - 3 - Self.width(of: warning + clock))
+    let noticeWidth: Int = notices.map { $0.columns + 3 }.reduce(0, +)
+    let room: Int = harm == nil ? .max : max(8, width - 3 - noticeWidth - Self.width(of: warning + clock))
     let heading = [Span(title.truncated(to: room), Style(attributes: .bold))] + warning
     let key = key.map { KeyCaps.spans(of: $0, theme: theme) + [Span("  ")] } ?? []
     let notices = notices.map { Span($0 + "   ", theme.style(.waiting)) } + key

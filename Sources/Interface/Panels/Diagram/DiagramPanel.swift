@@ -49,6 +49,7 @@ struct DiagramPanel: Panel {
     }
     // Under free play's picture, the story gives the reason for any harm.
     if context.lesson == nil, context.hasScreen, !context.isReplay,
+      !ScreenLayout.fitsOnlyOnePanel(context.size),
       context.episodes.last?.ongoingProblem != nil
     {
       return diagram?.removingCaptions { $1 == nil && [.waiting, .bad].contains($0.state) }

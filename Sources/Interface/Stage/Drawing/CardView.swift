@@ -288,7 +288,9 @@ struct CardView {
 
   /// Gives the node's key the look of one, once its name has been drawn.
   private func markKey(ofNameAt start: Point, on board: inout Board) {
-    guard let offset = keyOffset ?? keyPrefix.map({ -$0.columns }) else { return }
+    guard let offset = keyOffset ?? keyPrefix.map({ -$0.columns }),
+      offset != -2 || title.first?.isNumber == true
+    else { return }
     board.restyle(Point(start.x + offset, start.y)) { style in
       let isFilled: Bool = style.attributes.contains(.reverse)
       let colored: Style =

@@ -51,9 +51,12 @@ extension CRDT: Narrated {
     lesson: "crdts")
 
   static let harms: [HarmCheck<Self>] = [
-    HarmCheck(.lost, "A like or an item is lost", concern: "an item is lost") {
-      miscount(in: $0) { $0 < 0 } ?? lostLikes(in: $0) ?? lostItem(in: $0)
-    },
+    HarmCheck(.lost, "A like or an item is lost", concern: "an item is lost", report: loss)
+      .only { $0.type.isSet },
+    HarmCheck(
+      .lost, "A like or an item is lost", concern: "likes are lost", remedy: Remedy(counterPerReplica),
+      report: loss
+    ).only { !$0.type.isSet },
     HarmCheck(
       .overwritten, "A removal erases an add it never saw", concern: "an add is erased",
       exposedBy: "type lww-set", report: erasedAdd
@@ -106,6 +109,10 @@ extension CRDT: Narrated {
       return Symptom(fact: "This kind of counter can only grow, so it refused to take back a like.")
     },
   ]
+
+  @Sendable private static func loss(in run: Simulation<Self>) -> Symptom? {
+    miscount(in: run) { $0 < 0 } ?? lostLikes(in: run) ?? lostItem(in: run)
+  }
 
   /// Compares each plain counter, plus what's on its way there, with the likes that have been sent to it.
   ///

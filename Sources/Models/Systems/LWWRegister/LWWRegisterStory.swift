@@ -45,7 +45,7 @@ extension LWWRegister: Narrated {
 
   static let harms: [HarmCheck<Self>] = [
     HarmCheck(
-      .own("later_loses"), "A later write loses",
+      .own("later_loses"), "A write loses to what it replaced",
       concern: "no write loses to a value its replica already had", exposedBy: "stamp clock"),
     HarmCheck(.overwritten, remedy: keepingBoth, report: latestConflict),
     HarmCheck(.lost, remedy: remedy),

@@ -52,7 +52,7 @@ package struct HuntComparison: HarmSearch {
   private static func nearestValues(of variable: SweepVariable, in run: Run) -> [Value] {
     let world: any World = run.scenario.initialWorld
     let current: Value = variable.value(in: world, of: run.scenario)
-    // No fault outlasts a lifetime's neighbors either, so they would all get the same answer.
+    // The values near a very long lifetime would all outlast every fault, and get the same answer.
     if case .time(let time) = current, time > HuntScope.maxLifetime * 10,
       let shorter = try? variable.parseValues("1s, 60s", in: run.scenario)
     {
@@ -132,8 +132,9 @@ package struct HuntComparison: HarmSearch {
       areReads ? "read" : hunts[0].scope.forms.contains { $0.effect != .none } ? "write" : "request"
     let cells: [HuntTable.Cell] = times.map { time in
       guard let time else { return HuntTable.Cell(text: "-", tone: .unknown) }
+      let remark: String = "That's the median of a few \(noun)s, with no faults"
       return HuntTable.Cell(
-        text: abbreviated(time), remarks: ["That's the median of a few \(noun)s, with no faults."])
+        text: abbreviated(time), remarks: [remark + (areReads ? ", so a cache may be cold." : ".")])
     }
     return HuntTable.Row(harm: nil, label: "A \(noun) takes", cells: cells)
   }

@@ -1,6 +1,7 @@
 import Engine
 import Foundation
 import Lessons
+import Panels
 import Sampling
 import Sessions
 import Stories
@@ -103,7 +104,7 @@ import Testing
   }
 
   /// Takes so long over the first few slices that each of them is published.
-  private struct SlowStart: ProgressReporting {
+  private struct SlowStart: Panels.ProgressReporting {
     func start(_ title: String) {}
 
     func report(_ fraction: Double) -> Bool {

@@ -47,13 +47,13 @@ import Testing
     for text in ["Onward.", "Count to two.", "Lesson c", "replay"] { #expect(app.screenText.contains(text)) }
     #expect(!app.screenText.contains("Count to four."))
     try app.press(keys: "enter")
-    #expect(app.play?.lesson?.lesson.id == "c")
+    #expect(app.play?.lesson?.lesson.header.id == "c")
     #expect(!course.app().screenText.contains("First: "))
   }
 
   @Test func `someone who skipped some of the part is led back to it, and then to its line`() throws {
     try course.take("b")
-    #expect(try app(after: "c").play?.lesson?.lesson.id == "a")
+    #expect(try app(after: "c").play?.lesson?.lesson.header.id == "a")
     let ending = try app(after: "a").screenText
     #expect(ending.contains("Onward.") && ending.contains("Lesson d"))
   }

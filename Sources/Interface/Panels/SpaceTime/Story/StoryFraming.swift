@@ -102,7 +102,8 @@ struct StoryFraming: Equatable, Sendable {
     title = "the story"
   }
 
-  /// Frames the last moves of a story, which tells the rest nearby, with whatever was sent shortly before a record.
+  /// Frames the moves among a story's last lines, with whatever was sent shortly before a record. The other
+  /// lines are already under the picture.
   init(latestOf story: [Story.Line], upTo record: Int) {
     zoom = .move
     lines = story.suffix(Self.maxExplained).filter { $0.entry.command != nil }

@@ -79,7 +79,7 @@ extension TwoPhaseCommit: Narrated {
       .own("locked"), "An account stays locked", concern: "a branch is blocked", lasting: .seconds(2),
       exposedBy: "mode two_phase"),
     HarmCheck(
-      .own("half_done"), "A transfer stays half done", indicator: "wrong total", lasting: .seconds(2),
+      .own("half_done"), "The accounts stop adding up", indicator: "wrong total", lasting: .seconds(2),
       exposedBy: "mode saga", remedy: Remedy(twoPhases)),
     HarmCheck(
       .own("dirty_read"), "A customer sees an undone transfer", concern: "an undone transfer was seen",

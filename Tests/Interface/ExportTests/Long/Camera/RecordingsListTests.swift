@@ -155,11 +155,14 @@ import Testing
     }
   }
 
-  @Test func `work on an assignment is listed too`() throws {
+  @Test func `work on an assignment is listed too, unless it might be a classmate's`() throws {
     let path = try record()
     let folder = files.seedsPath(of: "ann", in: "week-1").replacing("/seeds", with: "/recordings")
     try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
     try FileManager.default.moveItem(atPath: path, toPath: "\(folder)/work.netsplit")
     #expect(sittings(in: list()).map(\.source) == [.file("\(folder)/work.netsplit")])
+    let other = folder.replacing("/ann/", with: "/bob/")
+    try FileManager.default.createDirectory(atPath: other, withIntermediateDirectories: true)
+    #expect(sittings(in: list()).isEmpty)
   }
 }

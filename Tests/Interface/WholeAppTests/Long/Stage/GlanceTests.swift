@@ -18,6 +18,7 @@ import Testing
       let first = try #require(lecture.play.nodeNumbers.first { $0.value == 1 }).key
       if let fault {
         _ = lecture.play.run(line: "\(fault) \(lecture.play.roster.name(first))")
+        #expect(lecture.play.lastOutcome?.isFailure != true, "\(fault): \(lecture.play.status)")
         lecture.wait(.seconds(3))
       }
       for size in [Size(80, 24), Size(200, 50)] {
@@ -77,9 +78,9 @@ import Testing
     var lecture = try Lecture("token-ring")
     _ = lecture.play.run(line: "crash n1")
     lecture.wait(.seconds(4))
-    #expect(lecture.play.context.ongoingHarm?.hasPrefix("Stuck for ") == true)
+    #expect(rows(of: lecture.play)[0].contains("! Stuck for "))
     _ = lecture.play.run(line: "restart n1")
     lecture.wait(.seconds(4))
-    #expect(lecture.play.context.ongoingHarm == nil)
+    #expect(!rows(of: lecture.play)[0].contains("!"))
   }
 }
