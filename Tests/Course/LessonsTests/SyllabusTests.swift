@@ -44,8 +44,8 @@ import Testing
       let parts = track.parts.map { part in
         let minutes = part.lessons.compactMap { library.header(of: $0)?.minutes }.reduce(0, +)
         return
-          "\(part.heading) has \(part.lessons.count) lessons, and takes \(minutes) minutes. After it, you can:"
-          + "\n\n" + part.skills.map { "- \($0)" }.joined(separator: "\n")
+          "\(part.heading) has \(part.lessons.count) lessons, and takes \(minutes) minutes. "
+          + "After it, you can:\n\n" + part.skills.map { "- \($0)" }.joined(separator: "\n")
       }
       return ["### \(track.name)"] + parts + [items.joined(separator: "\n")]
     }

@@ -21,7 +21,7 @@ struct AppView {
     }
     // A job works on a copy of the screen, so until it's done, only its notice changes.
     var canvas: Canvas = Canvas(size)
-    if jobs.isRunning, let last = cache.unchangedFrame(size: size) {
+    if jobs.isRunning, !jobs.opensFirstScreen, let last = cache.unchangedFrame(size: size) {
       canvas = last
       canvas.dirtyRows = .all
     } else {

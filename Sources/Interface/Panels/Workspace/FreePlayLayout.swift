@@ -71,7 +71,7 @@ struct FreePlayLayout {
 
   /// - Parameter views: The panels that are open, most important first.
   init(in body: Rect, on window: Size, needs: Needs, views: [Companion], actions: ActionSpace) {
-    let sideColumns: Int = LiveSpaceTime.columns(on: window)
+    let sideColumns: Int = needs.showsSequence ? 0 : LiveSpaceTime.columns(on: window)
     self.window = window
     self.needs = needs
     sideView = views.first.flatMap { $0.space.size.width <= sideColumns ? $0 : nil }
@@ -82,8 +82,7 @@ struct FreePlayLayout {
     let (tabs, rest) = body.split(top: isTall || mainView != nil ? 1 : 0)
     if !tabs.isEmpty { panels[.tabs] = tabs }
     let area: Rect = rest.inset(top: isTall ? 1 : 0)
-    let columns: Int =
-      mainView == nil && (needs.hasStory && !needs.showsSequence || sideView != nil) ? sideColumns : 0
+    let columns: Int = mainView == nil && (needs.hasStory || sideView != nil) ? sideColumns : 0
     let actionRows: Int = actions.isSingleRow && mainView != nil ? 1 : actions.rows(on: window)
     let (left, side) = area.inset(bottom: actionRows).split(right: columns)
     placeRows(in: left, lendingRowToMenu: actions.isMenuOpen, reservesStatus: !actions.isSingleRow)

@@ -9,7 +9,7 @@ extension Board {
       let cell: Point = Point(x, area.y)
       guard let end, end != " ", bounds.contains(cell), canvas[cell].scalar != " " else { return false }
       let content: Occupancy.Content = occupancy[cell].content
-      return end.isWordEnd && (content == .wall || content == .text && canvas[cell].scalar.isWordEnd)
+      return end.isWordEnd && (content == .wall || content != .arrowhead && canvas[cell].scalar.isWordEnd)
     }
   }
 

@@ -295,7 +295,7 @@ struct CardView {
       let isFilled: Bool = style.attributes.contains(.reverse)
       let colored: Style =
         isFilled || theme.palette.variant == .mono ? style : theme.style(.accent).adding(.bold)
-      return keyOffset == nil || theme.palette.hasSubtleColors && !isFilled
+      return keyOffset == nil || theme.palette.hasSubtleColors
         ? colored : colored.adding(.underline)
     }
   }

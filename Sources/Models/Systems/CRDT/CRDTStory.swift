@@ -51,15 +51,18 @@ extension CRDT: Narrated {
     lesson: "crdts")
 
   static let harms: [HarmCheck<Self>] = [
-    HarmCheck(.lost, "A like or an item is lost", concern: "an item is lost", report: loss)
-      .only { $0.type.isSet },
+    HarmCheck(
+      .lost, "A like or an item is lost", concern: "an item is lost",
+      remedy: Remedy(addWins, lesson: "crdts"),
+      report: loss
+    ).only { $0.type.isSet },
     HarmCheck(
       .lost, "A like or an item is lost", concern: "likes are lost", remedy: Remedy(counterPerReplica),
       report: loss
     ).only { !$0.type.isSet },
     HarmCheck(
       .overwritten, "A removal erases an add it never saw", concern: "an add is erased",
-      exposedBy: "type lww-set", report: erasedAdd
+      exposedBy: "type lww-set", remedy: Remedy(addWins, lesson: "crdts"), report: erasedAdd
     ).only { $0.type.isSet },
     HarmCheck(
       .stale,
@@ -86,8 +89,8 @@ extension CRDT: Narrated {
           + "forget its own count.",
         lesson: "crdts"),
       report: lostLikes),
-    .condition("an item is lost", .degraded, remedy: Remedy(addWins, lesson: "crdts"), report: lostItem),
-    .condition("an add is erased", .degraded, remedy: Remedy(addWins, lesson: "crdts"), report: erasedAdd),
+    .condition("an item is lost", .degraded, remedy: Remedy(lesson: "crdts"), report: lostItem),
+    .condition("an add is erased", .degraded, remedy: Remedy(lesson: "crdts"), report: erasedAdd),
     .condition(
       "replicas diverge", .notable, lasting: .milliseconds(100),
       report: { $0.staleness($0.gaps(after: $0.recentLosses)) },

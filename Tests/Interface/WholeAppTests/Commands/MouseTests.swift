@@ -45,7 +45,7 @@ import Testing
 
   @Test func `clicking a node selects it`() throws {
     var app = try app()
-    for (name, text) in [("n3", " n3 ─"), ("n2", " n2 ─"), ("west", "4 west"), ("n1", " n1 ─")] {
+    for (name, text) in [("n3", " n3 ─"), ("n2", " n2 ─"), ("west", "⁴west"), ("n1", " n1 ─")] {
       sendMouse(&app, .press, try position(of: text, in: &app))
       let play = try play(app)
       #expect(play.selection == .node(try #require(play.roster.id(named: name))))
@@ -54,7 +54,7 @@ import Testing
 
   @Test func `a click that comes before the next frame can't select a node of the previous run`() throws {
     var app = try app()
-    let point = try position(of: "4 west", in: &app)
+    let point = try position(of: "⁴west", in: &app)
     try app.openIdle(system: "two-generals")
     sendMouse(&app, .press, point)
     let play = try play(app)

@@ -60,7 +60,7 @@ import Testing
       24, Size(80, 24), "seek 1s", "crash n5", "freeze n9", "seek 3500ms", "select n7")
     for glyphs in [GlyphLevel.braille, .ascii] {
       let text = try diagramText(play, Theme(.mono, glyphs: glyphs))
-      #expect(text.contains(glyphs == .ascii ? "x n5" : "× n5") && text.contains("* n9"), "\(text)")
+      #expect(text.contains(glyphs == .ascii ? "xn5" : "×n5") && text.contains("*n9"), "\(text)")
       #expect(text.contains("suspects"), "\(text)")
     }
   }

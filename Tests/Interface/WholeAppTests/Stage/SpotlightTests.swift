@@ -255,7 +255,8 @@ import Testing
     var play = try PlayScreen.free("raft")
     let stage = try #require(play.layout[.diagram])
     func isBright() -> Bool {
-      play.renderScreen().cropped(to: stage).cells.contains { $0.style == Theme().style(.selection) }
+      let cells = play.renderScreen().cropped(to: stage).cells
+      return cells.contains { $0.scalar == "n" && $0.style == Theme().style(.accent).adding(.bold) }
     }
     #expect(isBright() && play.renderScreen().rows.contains { $0.contains("►n1") })
     _ = play.run(line: "select n2")

@@ -84,7 +84,9 @@ import Testing
         let (screen, map) = play.renderWithStageMap()
         #expect(map?.places[NodeID(0)] == before.places[NodeID(0)], play.report(amount))
         // Only the brokers' rows may have a payment in the logs' columns.
-        let rows = screen.rows.filter { !$0.contains(/\d.n\d\s/) }.map { $0.dropFirst(36).prefix(8) }
+        let rows = screen.rows.filter { !$0.contains(/n\d +(LEADER|follower)/) }.map {
+          $0.dropFirst(36).prefix(8)
+        }
         #expect(!rows.contains { $0.contains(amount) }, play.report(amount))
       }
     }

@@ -17,7 +17,10 @@ import Testing
       lecture.wait(.seconds(3))
       let first = try #require(lecture.play.nodeNumbers.first { $0.value == 1 }).key
       if let fault {
-        _ = lecture.play.run(line: "\(fault) \(lecture.play.roster.name(first))")
+        let target = lecture.play.roster.name(first)
+        let isAlone = fault == "isolate" && lecture.play.roster.nodes.count == 1
+        _ = lecture.play.run(
+          line: isAlone ? "cut \(target)-\(lecture.play.roster.name(NodeID(1)))" : "\(fault) \(target)")
         #expect(lecture.play.lastOutcome?.isFailure != true, "\(fault): \(lecture.play.status)")
         lecture.wait(.seconds(3))
       }
