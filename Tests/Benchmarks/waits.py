@@ -36,12 +36,12 @@ def command_cost(home, *command):
 class Terminal:
     """The program on a 120x35 terminal."""
 
-    def __init__(self, home, *command):
+    def __init__(self, home, *command, settling=2):
         self.pid, self.screen = pty.fork()
         if self.pid == 0:
             fcntl.ioctl(0, termios.TIOCSWINSZ, struct.pack("HHHH", 35, 120, 0, 0))
             os.execve(command[0], command, {"TERM": "xterm-256color", "LANG": "C.UTF-8", "HOME": home})
-        self.watch(2)
+        self.watch(settling)
 
     def cpu_seconds(self):
         fields = Path(f"/proc/{self.pid}/stat").read_text().rsplit(")", 1)[1].split()
@@ -54,6 +54,13 @@ class Terminal:
             if select.select([self.screen], [], [], 0.05)[0]:
                 os.read(self.screen, 1 << 16)
         return self.cpu_seconds() - start
+
+    def wait_for(self, text):
+        """Returns the CPU time that the program has taken by the time that it prints the text."""
+        printed = b""
+        while text.encode() not in printed:
+            printed += os.read(self.screen, 1 << 16)
+        return self.cpu_seconds()
 
     def press(self, keys):
         """Returns the CPU time that the keys take, including any work that they start in the background."""
@@ -99,6 +106,29 @@ def ten_seconds(*arguments):
     return measure
 
 
+def replay_at_its_end(home, program):
+    subprocess.run(
+        [program, "play", "raft", "--plain"], input=b"seek 300s\n", env={"HOME": home}, stdout=subprocess.DEVNULL
+    )
+    with closing(Terminal(home, program, "replay", "last", "--at", "300s", settling=0)) as terminal:
+        return terminal.wait_for("1500")
+
+
+def many_moves(count):
+    moves = ["crash n{}", "restart n{}", "isolate n{}", "heal"]
+    lines = [f"at {1000 + 20 * i}ms {moves[i % 4].format(i // 4 % 5 + 1)}\n" for i in range(count)]
+    return run(f"system raft\n{''.join(lines)}until {3000 + 20 * count}ms\n")
+
+
+def stuck_writes(count):
+    setup = "system quorum-kv\nnodes n1 n2 n3\nclient app near n1\nset w 3\nat 500ms crash n3\n"
+    return run(f"{setup}every 10ms from 1s until {990 + 10 * count}ms op app write k v\nuntil {3000 + 10 * count}ms\n")
+
+
+def stuck_backup(seconds):
+    return keys("play primary-backup", [f":seek {seconds}s\r"], after=[" :seek 1s\r", ":isolate n2\r"])
+
+
 def assignment(earlier_launches):
     def measure(home, program):
         Path(home, "week-3.txt").write_text(ASSIGNMENT)
@@ -115,6 +145,11 @@ WAITS = {
         for system in ["raft", "kafka", "gfs", "dynamo", "web-tiers"]
     },
     "five minutes of `raft`, with its story": five_minutes("raft"),
+    "20 keys in a lesson": keys("learn raft-leader-election --step coup", "12345" * 4),
+    "the picture at the end of a five-minute recording of `raft`": replay_at_its_end,
+    **{f"the story of {count:,} moves": many_moves(count) for count in [300, 3000]},
+    **{f"{count:,} stuck writes": stuck_writes(count) for count in [250, 1000]},
+    **{f"{seconds} s behind a stuck backup": stuck_backup(seconds) for seconds in [30, 300]},
     "3,000 requests in a burst, with the story": run(BURST),
     "`play raft`, `:seek 300s`": keys("play raft", [":seek 300s\r"], after=[" "]),
     "a minute with its leader cut off": keys("play raft", [":seek 65s\r"], after=PARTITION),
