@@ -45,7 +45,7 @@ extension LWWRegister: Narrated {
 
   static let harms: [HarmCheck<Self>] = [
     HarmCheck(
-      .own("later_loses"), "A write loses to what it replaced",
+      .own("later_loses"), "A new write is ignored at once",
       concern: "no write loses to a value its replica already had", exposedBy: "stamp clock"),
     HarmCheck(.overwritten, remedy: keepingBoth, report: latestConflict),
     HarmCheck(.lost, remedy: remedy),

@@ -89,7 +89,9 @@ private struct SequencePicture {
       let chip: Rect = card.drawChip(on: &board, at: Point(column.x - card.chipWidth / 2, rect.y))
       // A group's border would run into the name.
       let after: Point = Point(chip.maxX, chip.y)
-      if board.canvas[after].scalar == "─" { board.overwrite(" ", .plain, at: after, as: .gap) }
+      if board.canvas[after].scalar == "─", board.canvas[after.moved(.left)].scalar != " " {
+        board.overwrite(" ", .plain, at: after, as: .gap)
+      }
       return
     }
     let area = Rect(x: left, y: rect.y, width: column.width, height: layout.columns.headerHeight)
