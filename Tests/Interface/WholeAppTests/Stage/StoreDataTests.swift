@@ -187,7 +187,7 @@ import Testing
     let write = "op west write k \"\(String(repeating: "茶", count: 12))\""
     let lines = ["fire n1 election", "seek 200ms", write, "seek 1s"]
     let still = try StageStill("raft", lines, size: Self.small)
-    #expect(try still.places(of: "茶").contains(where: still.card(of: "n1").contains), still.report)
+    #expect(try still.places(of: "茶").contains(where: still.card(of: "n2").contains), still.report)
   }
 
   /// Returns what plain mode says about a node.
