@@ -42,7 +42,7 @@ import Testing
     return (postmortem, digests)
   }
 
-  @Test func actionsAreJudgedByReplayingWithoutThem() throws {
+  @Test(.long) func actionsAreJudgedByReplayingWithoutThem() throws {
     let (postmortem, digests) = try play([1: "restart db1b", 3: "rollback", 22: "restart lb1"])
     let verdicts = postmortem.decisions.map(\.verdict)
     #expect(

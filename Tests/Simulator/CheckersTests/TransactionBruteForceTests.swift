@@ -94,7 +94,7 @@ private struct SmallTransactions {
     return (okCounts, names)
   }
 
-  @Test(arguments: Transactions.Kind.allCases)
+  @Test(.long, arguments: Transactions.Kind.allCases)
   func `every level agrees with a search of every order that it allows`(_ kind: Transactions.Kind) throws {
     let okCounts = try compare(kind, seeds: 0..<200).okCounts
     #expect(okCounts.allSatisfy { $0 >= 20 } && okCounts.count { $0 <= 190 } >= 8, "\(okCounts)")

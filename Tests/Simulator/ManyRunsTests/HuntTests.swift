@@ -60,7 +60,7 @@ import Testing
     for found in hunt.harms.flatMap(hunt.breaks) { #expect(try found.replays, "\(found.headline)") }
   }
 
-  @Test(arguments: [["write_back off"], []])
+  @Test(.long, arguments: [["write_back off"], []])
   func `the answer doesn't depend on how many runs go at once`(_ settings: [String]) throws {
     let hunts = try [1, 2, 7].map { try hunt("replicated-register", settings, budget: 30_000, jobs: $0) }
     #expect(Set(hunts.map { $0.report(width: 80) }).count == 1)
@@ -171,7 +171,9 @@ import Testing
     #expect(!breaks.isEmpty && !breaks.contains { $0.isWithinClaims })
   }
 
-  @Test(arguments: ["sync", "async"]) func `a table says what its cells don't rule out`(mode: String) throws {
+  @Test(.long, arguments: ["sync", "async"]) func `a table says what its cells don't rule out`(mode: String)
+    throws
+  {
     let hunt = try hunt("primary-backup", ["mode \(mode)"], budget: 30_000)
     #expect(hunt.table.footnotes.joined().contains("fewer may do") || mode == "async")
     #expect(hunt.breaks(of: .lost).first?.cause.diskCount == (mode == "sync" ? 1 : 0))
@@ -204,7 +206,7 @@ import Testing
     #expect(hunt.table.rows.first { $0.harm == .stale }?.cells[0].tone == .possible)
   }
 
-  @Test func `a wrong clock doesn't hide what lost disks can do`() throws {
+  @Test(.long) func `a wrong clock doesn't hide what lost disks can do`() throws {
     let causes = try hunt("quorum-kv", ["w 1", "r 3"], budget: 60_000).breaks(of: .lost).map(\.cause.text)
     #expect(causes == ["a partition + a lost disk", "a wrong clock"])
   }

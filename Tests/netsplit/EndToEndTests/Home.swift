@@ -137,7 +137,7 @@ extension Pty {
   /// Leaves a run that was opened from the menu, and quits from there.
   func quitThroughMenu() throws -> TestSupport.ExitStatus {
     try leaveRun()
-    try wait(forText: "lessons done")
+    try wait(forText: "Practice  Free play")
     send("q")
     return try exitStatus()
   }

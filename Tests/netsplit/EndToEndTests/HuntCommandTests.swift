@@ -1,11 +1,12 @@
 import Foundation
+import Sampling
 import TestSupport
 import Testing
 
 @Suite struct HuntCommandTests {
   private let flawed = ["hunt", "rpc", "--set", "dedupe=off"]
 
-  @Test func `a saved break fails in a run, and never replaces a file unasked`() throws {
+  @Test(.long) func `a saved break fails in a run, and never replaces a file unasked`() throws {
     let program = try Program()
     let folder = try TemporaryFolder()
     let path = folder.path + "/break.scenario"
@@ -32,7 +33,7 @@ import Testing
     #expect(try program.run("hunt", "quorum-kv", "--vary", "w=1,2", "--set", "w=3").exitCode == 64)
   }
 
-  @Test func `the status and the JSON are about the first set of faults`() throws {
+  @Test(.long) func `the status and the JSON are about the first set of faults`() throws {
     struct Row: Decodable {
       let found: Bool
       let faults: Int?

@@ -22,7 +22,8 @@ import Testing
 
   private func wait(_ pty: Pty, forLessonsDone count: Int) throws {
     try pty.wait(for: "\(count) lessons done") {
-      $0.text.firstMatch(of: #/(\d+) of \d+ lessons done/#).flatMap { Int($0.1) } == count
+      $0.text.contains("hour: \(count) of ")
+        || $0.text.firstMatch(of: #/(\d+) of \d+ lessons done/#).flatMap { Int($0.1) } == count
     }
   }
 

@@ -12,9 +12,9 @@ import Testing
 
   @Test func `pasting into the course menu does nothing`() throws {
     let pty = try Home().launch()
-    try pty.wait(forText: "lessons done")
+    try pty.wait(forText: "Practice  Free play")
     try pty.type(Self.bracketed(Self.text), until: "You can't paste here.")
-    pty.expect("lessons done")
+    pty.expect("Practice  Free play")
     pty.send("q")
     #expect(try pty.exitStatus() == .exited(0))
   }
@@ -58,7 +58,7 @@ import Testing
   @Test func `pasted text after a quit key never reaches the shell`() throws {
     let home = try Home(["TERM": "linux"])
     let (shell, _) = try home.launchFromShell("", then: "; stty -icanon min 0 time 3; echo \"got:$(cat):\"")
-    try shell.wait(forText: "lessons done")
+    try shell.wait(forText: "Practice  Free play")
     shell.send("question of the day\recho pasted into the shell\r")
     try shell.wait(forText: "got:")
     shell.expect("got::")

@@ -144,7 +144,7 @@ import Testing
     #expect(Self.readFile(program, "state/netsplit/progress.kept") == nil)
   }
 
-  @Test func `an export replaces an older backup, but not a fuller one`() throws {
+  @Test(.long) func `an export replaces an older backup, but not a fuller one`() throws {
     let program = try Self.makeProgram()
     let steps = try LessonLibrary(
       LessonSearchPaths(folder: Program.lessonsFolder, environment: [:], workingFolder: "/"),

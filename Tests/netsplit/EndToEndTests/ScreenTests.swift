@@ -206,7 +206,7 @@ import Testing
     let match = try #require(text.firstMatch(of: #/try TERM=(\S+) instead/#), "\(pty.screenshot)")
     #expect(match.1.hasPrefix(expectedPrefix))
     let retry = try Home(["TERM": String(match.1)]).launch()
-    try retry.wait(forText: "lessons done")
+    try retry.wait(forText: "Practice  Free play")
   }
 
   @Test func `a terminal with double-width box characters falls back to ASCII`() throws {

@@ -1,6 +1,7 @@
 import Engine
 import Lessons
 import Panels
+import Sampling
 import Sessions
 import Stage
 import Systems
@@ -90,7 +91,7 @@ import Testing
     #expect(try desk.home.files.listRecordings().count == 1 && desk.recording.attempts.count == 2)
   }
 
-  @Test func `a win leads to free play and the hunt, on that design`() throws {
+  @Test(.long) func `a win leads to free play and the hunt, on that design`() throws {
     win()
     desk.press("P")
     #expect(try desk.play.isFreePlay && desk.play.world.global("r") == .int(2))
@@ -197,7 +198,7 @@ import Testing
     #expect(desk.app.play?.lesson?.lesson.header.id == "failover" && desk.app.screens.depth == 1)
   }
 
-  @Test func `the proof's hunt finds the design that a mistimed attack lets through`() throws {
+  @Test(.long) func `the proof's hunt finds the design that a mistimed attack lets through`() throws {
     func advice(_ text: String, for design: [Value]) throws -> [String] {
       let lesson = LessonText.parseChallenge(text, systems: .netsplit, panels: []).lesson
       let challenge = try #require(lesson?.design)

@@ -2,6 +2,7 @@ import Engine
 import Figures
 import Lessons
 import ManyRuns
+import Sampling
 import Sessions
 import Systems
 import TUI
@@ -44,7 +45,7 @@ import Testing
     #expect(app.play?.dialog == nil && app.play?.session.run == own)
   }
 
-  @Test func `it uses the settings on the screen, and the safeguard changes only the hunt's`() throws {
+  @Test(.long) func `it uses the settings on the screen, and the safeguard changes only the hunt's`() throws {
     var app = try open("primary-backup")
     _ = app.updatePlay { $0.run(line: "seek 1s") + $0.run(line: "set mode async") }
     press("E enter", in: &app)
@@ -63,13 +64,13 @@ import Testing
     #expect(screen(of: &app).contains("Left out:") == (link != "all"))
   }
 
-  @Test func `W opens the break's explanation`() throws {
+  @Test(.long) func `W opens the break's explanation`() throws {
     var app = try open("heartbeat-failover")
     press("E enter W", in: &app)
     #expect(app.play?.storyController.state.explanation?.breach != nil)
   }
 
-  @Test func `W explains the selected harm, though the system never promised against it`() throws {
+  @Test(.long) func `W explains the selected harm, though the system never promised against it`() throws {
     var app = try open("rpc")
     press("E enter W", in: &app)
     #expect(
@@ -77,7 +78,7 @@ import Testing
     #expect(!screen(of: &app).contains("guarantee") && !screen(of: &app).contains("q to go back"))
   }
 
-  @Test func `s hunts without the setting that protects a row`() throws {
+  @Test(.long) func `s hunts without the setting that protects a row`() throws {
     var app = try open("token-ring")
     press("E enter up", in: &app)
     #expect(screen(of: &app).contains("It's guarded by"))
@@ -92,7 +93,7 @@ import Testing
     #expect(FindBreakCommand.isOffered(in: try PlayScreen.free(system)) == isOffered)
   }
 
-  @Test func `S compares the values of a setting`() throws {
+  @Test(.long) func `S compares the values of a setting`() throws {
     var app = try open("primary-backup")
     press("E enter S enter", in: &app)
     let table = try #require(app.play?.dialogs.latest(HuntDialog.self)?.table)
@@ -102,7 +103,7 @@ import Testing
     #expect(screen(of: &app).contains("A write takes"))
   }
 
-  @Test func `it takes the network as it's set, and says what it leaves out`() throws {
+  @Test(.long) func `it takes the network as it's set, and says what it leaves out`() throws {
     let learner = PlainLearner(try open("rpc"), width: 10_000)
     _ = learner.type("set scheduling manual")
     #expect(learner.type("hunt").contains("Left out: delivering messages by hand."))
@@ -110,7 +111,9 @@ import Testing
     #expect(learner.type("hunt").contains { $0.contains("no request succeeds") })
   }
 
-  @Test func `in plain mode, a comparison keeps the safeguard, until the run's settings change`() throws {
+  @Test(.long) func `in plain mode, a comparison keeps the safeguard, until the run's settings change`()
+    throws
+  {
     let learner = PlainLearner(try open("rpc"), width: 10_000)
     for line in ["set dedupe off", "hunt", "hunt safeguard", "hunt compare loss 0%"] {
       _ = learner.type(line)
@@ -131,7 +134,7 @@ import Testing
     #expect(app.play?.dialog == nil)
   }
 
-  @Test func `plain mode reads the result, opens the break, and comes back`() throws {
+  @Test(.long) func `plain mode reads the result, opens the break, and comes back`() throws {
     let learner = PlainLearner(try open("heartbeat-failover"), width: 10_000)
     #expect(learner.type("hunt watch").contains("There's no break yet. Type hunt to look for one."))
     #expect(learner.type("hunt").contains { $0.contains("a partition, which breaks a promise (run 2)") })

@@ -75,7 +75,7 @@ import Testing
     #expect(files.reloadNotice(forSystem: "paxos") == nil)
   }
 
-  @Test(arguments: [(500, 1), (2, 11 << 20)])
+  @Test(.long, arguments: [(500, 1), (2, 11 << 20)])
   func `at the quota, nothing is deleted, and recording waits for room`(count: Int, size: Int) throws {
     try #require(files.createFolders())
     for number in 1...count {
