@@ -117,6 +117,7 @@ import Testing
     ("1. A\n## Extras", "expected ## Chapters, ## Classic failures or ## Track: Name"),
     ("1. A\n## Track: T\n## Track: T", "there's already a track called \"T\"; rename this one"),
     ("1. A\n## Track: T\n### H\n- a\n### H", "this track already has that heading; rename this one"),
+    ("1. A\n## Track: T\n- a\nFinish line: On.", "put one finish line after the lessons of a ### heading"),
     ("1. A\n## Track: T\nBuilds on: U", "can't build on \"U\"; name an earlier track that lists lessons"),
     ("1. A\n## Classic failures\n- a", "write a classic failure as - lesson-id goal-id: Title"),
   ])

@@ -165,6 +165,10 @@ struct CalloutBubble {
   func draw(on board: inout Board) {
     board.write([Span(text, board.theme.fill(.waiting))], at: origin)
     for cell in stem where !Self.isHidden(at: cell, on: board) {
+      let isInPhrase: Bool = [cell.moved(.left), cell, cell.moved(.right)].allSatisfy {
+        board.content(at: $0) == .text && (board.canvas[$0].scalar == " ") == ($0 == cell)
+      }
+      if isInPhrase { continue }
       board.overwrite(cell.y == origin.y ? "─" : "│", board.theme.style(Role.waiting), at: cell, as: .line)
     }
   }

@@ -76,7 +76,10 @@ struct HuntScope: Sendable {
     beat = .milliseconds(stretched.inMicroseconds / 100_000 * 100)
     // What a system declares may only hold for its usual timeouts.
     let longerTimes = zip(world.parameters, world.schema.parameters).compactMap { current, standard in
-      if case .time(let time) = current.value, case .time(let usual) = standard.value, time > usual {
+      // A lifetime, which is usually long but can be short, is nothing that the system waits for.
+      if case .time(let time) = current.value, case .time(let usual) = standard.value, time > usual,
+        usual <= Self.maxLifetime || current.limits?.lowerBound ?? 0 > Self.maxLifetime.inMicroseconds
+      {
         time
       } else {
         nil as Duration?
@@ -191,11 +194,11 @@ struct HuntScope: Sendable {
     let settings: [Command] = judge.safeguards(against: harm, in: world).flatMap { $0.commands(in: world) }
     return world.parameters.filter { setting in
       settings.contains {
-        guard case .set(setting.name, .time(let safe)) = $0,
-          case .time(let usual)? = world.usualValue(of: setting.name)
+        guard case .set(setting.name, .time(let safe)) = $0, case .time(let own) = setting.value,
+          own <= safe || safe > Self.maxLifetime
         else { return false }
         // One that can't be set to anything short is in the model's own calendar.
-        return usual <= safe && setting.limits?.lowerBound ?? 0 <= Self.maxLifetime.inMicroseconds
+        return setting.limits?.lowerBound ?? 0 <= Self.maxLifetime.inMicroseconds
       }
     }
   }

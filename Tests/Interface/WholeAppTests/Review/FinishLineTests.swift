@@ -61,9 +61,4 @@ import Testing
   @Test func `the line isn't reached with a lesson left`() throws {
     #expect(try app(after: "b").review == nil)
   }
-
-  @Test func `a finish line needs a heading with lessons`() {
-    let outline = CourseOutline(parsing: "## Chapters\n1. One\n## Track: A\n- a\nFinish line: On.\n")
-    #expect(outline.tracks[0].parts.isEmpty && outline.problems.count == 1)
-  }
 }
