@@ -222,7 +222,8 @@ package struct UserFiles: Sendable {
       ((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []).map { "\(folder)/\($0)" }
     }
     let assignments: [String] = seat == nil ? contents(of: path(of: .assignments)) : []
-    let students: [String] = assignments.map(contents).filter { $0.count == 1 }.map { $0[0] }
+    let students: [String] = assignments.map { contents(of: $0).filter { !contents(of: $0).isEmpty } }
+      .filter { $0.count == 1 }.map { $0[0] }
     let assigned: [RecordingEntry] = students.flatMap {
       Self.listRecordings(in: "\($0)/\(StateItem.recordings)")
     }

@@ -160,6 +160,7 @@ import Testing
     let folder = files.seedsPath(of: "ann", in: "week-1").replacing("/seeds", with: "/recordings")
     try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
     try FileManager.default.moveItem(atPath: path, toPath: "\(folder)/work.netsplit")
+    try TextFile.create(folder.replacing("/ann/recordings", with: "/.DS_Store"), "")
     #expect(sittings(in: list()).map(\.source) == [.file("\(folder)/work.netsplit")])
     let other = folder.replacing("/ann/", with: "/bob/")
     try FileManager.default.createDirectory(atPath: other, withIntermediateDirectories: true)
