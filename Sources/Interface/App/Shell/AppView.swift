@@ -14,7 +14,7 @@ struct AppView {
       let frame: Canvas? =
         switch screens.top {
         case let play as PlayScreen: cache.updatedFrame(of: play, size: size, theme: theme)
-        case let menu as Menu: cache.updatedFrame(of: menu, size: size)
+        case let menu as Menu: cache.updatedFrame(of: menu, size: size, theme: theme)
         default: nil
         }
       if let frame { return frame }

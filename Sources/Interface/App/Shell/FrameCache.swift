@@ -67,12 +67,15 @@ struct FrameCache {
     return canvas
   }
 
-  /// Does the same for the menu, in which only the preview's messages are redrawn on their own.
-  mutating func updatedFrame(of menu: Menu, size: Size) -> Canvas? {
-    guard textAge < Self.clusterInterval, canvas.size == size, let world = menu.preview?.world else {
-      return nil
-    }
+  /// Does the same for the menu, in which only the preview moves.
+  mutating func updatedFrame(of menu: Menu, size: Size, theme: Theme) -> Canvas? {
+    guard textAge < Self.textInterval, canvas.size == size, let preview = menu.preview,
+      let world = preview.world, let rect = diagram.stage?.rect
+    else { return nil }
     canvas.dirtyRows = .none
-    return diagram.redraw(world, on: &canvas) ? canvas : nil
+    if clusterAge < Self.clusterInterval, diagram.redraw(world, on: &canvas) { return canvas }
+    clusterAge = .zero
+    preview.pane(theme: theme, cache: diagram).draw(on: &canvas, in: rect)
+    return canvas
   }
 }

@@ -10,7 +10,9 @@ struct CardView {
   private let card: Card
   private let node: NodeSnapshot?
   private let name: String
-  private let scene: Scene
+  /// Where the node's key is in its name, if it's the number that the name ends in.
+  private let keyOffset: Int?
+  private let lastHeard: (text: String, age: Duration)?
   private let theme: Theme
   private let options: StageOptions
 
@@ -28,7 +30,12 @@ struct CardView {
     self.card = card
     node = board.scene.node(card.node)
     name = title ?? board.scene.roster.name(card.node)
-    scene = board.scene
+    let own: String = board.scene.roster.name(card.node)
+    let number: Int? = board.options.numbers[card.node]
+    let endsInKey: Bool = own.last?.wholeNumberValue == number && own.dropLast().last?.isNumber != true
+    keyOffset = number != nil && endsInKey && name.hasPrefix(own) ? own.count - 1 : nil
+    let now: Instant = board.scene.now
+    lastHeard = board.scene.lastHeard[card.node].map { ($0.text, now - $0.time) }
     theme = board.theme
     options = board.options
     isRepeat = board.map.places[card.node] != nil
@@ -263,13 +270,6 @@ struct CardView {
 
   private var number: Int? { options.numbers[card.node] }
 
-  /// Where the node's key is in its name, if it's the number that the name ends in.
-  private var keyOffset: Int? {
-    let own: String = scene.roster.name(card.node)
-    let digits: Int = own.reversed().prefix(while: \.isNumber).count
-    return name.hasPrefix(own) && digits == 1 && Int(own.suffix(1)) == number ? own.count - 1 : nil
-  }
-
   /// Any other key goes before the name. A console with eight colors has no superscripts.
   private var keyPrefix: String? {
     guard let number, keyOffset == nil else { return nil }
@@ -354,10 +354,8 @@ struct CardView {
 
   /// All that a node knows about another: when it last heard from it, and what it heard.
   private var lastHeardLines: [Card.Line] {
-    guard let message = scene.lastHeard[card.node] else {
-      return [Card.Line("no news", or: "?", state: .muted)]
-    }
-    let age = abbreviated(scene.now - message.time)
+    guard let message = lastHeard else { return [Card.Line("no news", or: "?", state: .muted)] }
+    let age = abbreviated(message.age)
     return [
       Card.Line(Caption("heard \(age) ago", or: "\(age) ago", age, "", state: .muted)),
       Card.Line(message.text, or: "", state: .muted),

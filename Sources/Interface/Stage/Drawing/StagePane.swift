@@ -161,7 +161,7 @@ package struct Backdrop {
   let captions: MessageCaptions
 
   /// Where the visible part of the board is on the screen.
-  let rect: Rect
+  package let rect: Rect
 
   var origin: Point { rect.origin }
 

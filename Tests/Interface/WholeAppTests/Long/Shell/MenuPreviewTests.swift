@@ -55,7 +55,7 @@ import Testing
       staleCount = frame.cells == fresh.cells ? 0 : staleCount + 1
       #expect(staleCount < 3)
     }
-    #expect(reusedCount > 60)
+    #expect(reusedCount > 100)
   }
 
   @Test func `moving through the list doesn't wait for a preview`() {
