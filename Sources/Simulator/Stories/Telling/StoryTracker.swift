@@ -106,7 +106,6 @@ package struct StoryTracker: Sendable {
   ) {
     self.init(run.scenario, commands: run.commands, scriptBy: author, attribution: attribution)
     tellRest(of: run, endingIn: world, progress: progress)
-    if let loss = untoldLoss(in: world) { add(loss) }
     show(world)
   }
 
@@ -156,6 +155,7 @@ package struct StoryTracker: Sendable {
       progress(run.fraction(at: shadow.time ?? world.now))
     } while isBehind(world) && !Cancellation.isRequested
     if let breach = linearizabilityBreach(in: world) { add(breach) }
+    if let loss = untoldLoss(in: world) { add(loss) }
   }
 
   package var concerns: Concerns { story.concerns }

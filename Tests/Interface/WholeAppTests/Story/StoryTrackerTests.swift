@@ -55,6 +55,20 @@ extension Session {
     }
   }
 
+  @Test func `the player tells of a write that's lost just before the end`() throws {
+    let script = """
+      set acks one
+      1490ms partition n1 producer | rest
+      1500ms op producer send ana 3
+      until 2600ms
+      """
+    let session = try Session("kafka", playing: script)
+    #expect(session.freshTracker.firstLoss(in: session.world) == nil)
+    var controller = RunController(session, mode: .free)
+    controller.tellWholeStory()
+    #expect(controller.storyTracker?.firstLoss(in: session.world) != nil)
+  }
+
   @Test func `a story that's told in small slices is the same`() throws {
     let session = try Session("heartbeat-failover", playing: splitBrain)
     var tracker = StoryTracker(session.scenario)
