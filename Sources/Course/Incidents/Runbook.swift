@@ -42,7 +42,9 @@ struct Runbook {
   /// Every action, once each.
   var all: [Action] {
     var seen: Set<String> = []
-    return world.roster.nodes.flatMap(actions(for:)).filter { seen.insert($0.id).inserted }
+    var roles: Set<Substring> = []
+    return world.roster.nodes.flatMap { actions(for: $0, isFirstOfRole: roles.insert(role(of: $0)).inserted) }
+      .filter { seen.insert($0.id).inserted }
   }
 
   /// Returns the ids that are never on offer.
@@ -56,20 +58,22 @@ struct Runbook {
     known.contains(id) || id.wholeMatch(of: #/block \d+/#) != nil
   }
 
-  func actions(for service: String) -> [Action] {
+  /// - Parameter isFirstOfRole: False to leave out the long lists that a fleet's servers have in common.
+  func actions(for service: String, isFirstOfRole: Bool = true) -> [Action] {
+    func shared(_ groups: @autoclosure () -> [[Action]]) -> [[Action]] { isFirstOfRole ? groups() : [] }
     let groups: [[Action]] =
-      switch service.prefix(while: { !$0.isNumber }) {
-      case "lb": [restart(service, "Every request to it fails until it's back.")] + balancerActions
-      case "web": [restart(service, "Its requests fail.", fleet: "web"), drain(service)] + webActions
+      switch role(of: service) {
+      case "lb": [restart(service, "Every request to it fails until it's back.")] + shared(balancerActions)
+      case "web": [restart(service, "Its requests fail.", fleet: "web"), drain(service)] + shared(webActions)
       case "deployer": [rollback, flagOff]
-      case "cache": [restart(service, "It comes back empty.")] + cacheActions
+      case "cache": [restart(service, "It comes back empty.")] + shared(cacheActions)
       case "db":
         [restart(service, "It drops its queue, and is down meanwhile.", seconds: 10), promote(service)]
-          + databaseActions
+          + shared(databaseActions)
       case "queue": [restart(service, "Unfinished events are delivered again.")] + queueActions
       case "worker":
-        [restart(service, "Its orders are delivered again.", fleet: "worker")] + workerActions
-          + paymentActions
+        [restart(service, "Its orders are delivered again.", fleet: "worker")]
+          + shared(workerActions + paymentActions)
       // The provider is another company, so only the way that we call it can change.
       case "payments": paymentActions
       case "relay", "redis", "controller": [restart(service, "Its work stops meanwhile.")]
@@ -82,6 +86,8 @@ struct Runbook {
   }
 
   // MARK: By role
+
+  private func role(of service: String) -> Substring { service.prefix { !$0.isNumber } }
 
   private func nodes(_ prefix: String) -> [String] { world.roster.nodes.filter { $0.hasPrefix(prefix) } }
 
