@@ -338,6 +338,8 @@ package struct App {
     return change(&screens.top)
   }
 
+  mutating func endKeySequence() { screens.top.endKeySequence() }
+
   mutating func finishUpdate(_ requests: [Request]) -> LoopStep {
     invalidateFrame()
     save()

@@ -252,7 +252,7 @@ package struct EventLoop {
   private mutating func press(_ key: Key, in app: inout App) -> LoopStep {
     // A busy app queues the key, which comes back here when it's handled.
     guard !app.isBusy else { return app.update(key) }
-    if clock() - lastPress > Self.keySequenceInterval { app.updateScreen { $0.endKeySequence() } }
+    if clock() - lastPress > Self.keySequenceInterval { app.endKeySequence() }
     defer { lastPress = clock() }
     return doublePresses.allows(key, in: app.screen, at: clock()) ? app.update(key) : .proceed
   }

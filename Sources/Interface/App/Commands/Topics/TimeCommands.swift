@@ -296,7 +296,7 @@ struct UndoCommand: SimpleCommand {
   ]
 
   private static func isHandledByPanel(in play: PlayScreen) -> Bool {
-    play.workspace.preview(.undo, to: play.workspace.focus, in: play.context) != nil
+    play.workspace.focus == .history && play.workspace.preview(.undo, to: .history, in: play.context) != nil
   }
 
   func run(in play: inout PlayScreen) -> CommandOutcome? {
