@@ -130,7 +130,9 @@ extension String {
   /// Markup that's drawn as exactly this text. The screen's markup has no escapes, so each character that
   /// could start a span gets one of its own.
   package var asLiteralMarkup: String {
-    replacing(#/[*`]|<(?=\/?kbd>)/#.matchingSemantics(.unicodeScalar)) {
+    // Compiling the pattern takes far longer than looking for its first characters.
+    guard utf8.contains(where: "*`<".utf8.contains) else { return self }
+    return replacing(#/[*`]|<(?=\/?kbd>)/#.matchingSemantics(.unicodeScalar)) {
       $0.output == "`" ? "**`**" : "`\($0.output)`"
     }
   }

@@ -109,7 +109,11 @@ extension RunController {
   }
 
   private func noteCount(in run: Run, missingFrom other: Run) -> Int {
-    notebook.notes.count { $0.time(in: run) != nil && $0.time(in: other) == nil }
+    // Placing a note hashes its past, and one from before the runs differ is in both or in neither.
+    let change: Instant? =
+      run.scenario == other.scenario ? run.commands.firstDifference(from: other.commands) : .zero
+    guard let change else { return 0 }
+    return notebook.notes.count { $0.time >= change && $0.time(in: run) != nil && $0.time(in: other) == nil }
   }
 
   mutating func returnToMainLine() -> CommandOutcome {

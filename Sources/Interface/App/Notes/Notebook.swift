@@ -36,11 +36,11 @@ struct Notebook: Sendable {
     if !notes.isEmpty { placed = (run, cues(in: run)) }
   }
 
-  func note(at time: Instant, in run: Run) -> RunNote? { notes.last { $0.time(in: run) == time } }
+  func note(at time: Instant, in run: Run) -> RunNote? { notes.last { $0.isShown(at: time, in: run) } }
 
   /// Adds a note in place of any that it would hide, or with nil, deletes those.
   mutating func write(_ note: RunNote?, at time: Instant, in run: Run) {
-    notes.removeAll { $0.time(in: run) == time || note?.hasPlace(of: $0) == true }
+    notes.removeAll { $0.isShown(at: time, in: run) || note?.hasPlace(of: $0) == true }
     if let note { notes.append(note) }
     placed = nil
   }
@@ -80,6 +80,13 @@ extension RunController {
     }
     let advice: StatusText = "\(press: .nextNote) to present the notes, and \(key: .previousNote) to go back."
     return .message(news, hint: lesson == nil || isReplay ? advice : nil)
+  }
+}
+
+extension RunNote {
+  /// Comparing the times first saves hashing most notes' pasts.
+  fileprivate func isShown(at moment: Instant, in run: Run) -> Bool {
+    (moment...moment + .microseconds(1)).contains(time) && time(in: run) == moment
   }
 }
 
