@@ -43,6 +43,9 @@ package struct StoryTracker: Sendable {
   /// The entry that an expensive check has found, which the shadow run wouldn't find again.
   private var addedEntry: StoryEntry?
 
+  /// A loss from just before the run's end. It only holds while the run neither goes on nor changes.
+  private var finalLoss: StoryEntry?
+
   package let scriptAuthor: ScriptAuthor
   package private(set) var attribution: Attribution
   private(set) var scenario: Scenario
@@ -155,7 +158,9 @@ package struct StoryTracker: Sendable {
       progress(run.fraction(at: shadow.time ?? world.now))
     } while isBehind(world) && !Cancellation.isRequested
     if let breach = linearizabilityBreach(in: world) { add(breach) }
-    if let loss = untoldLoss(in: world) { add(loss) }
+    guard let loss = untoldLoss(in: world) else { return }
+    insert(loss)
+    finalLoss = loss
   }
 
   package var concerns: Concerns { story.concerns }
@@ -249,6 +254,12 @@ package struct StoryTracker: Sendable {
   /// Forgets whatever a change to the session's run has made untrue.
   private mutating func follow(_ session: Session) {
     let newCommands = session.branches.commands
+    if let loss = finalLoss, session.end != loss.time || newCommands != commands {
+      entries.removeAll { $0 == loss }
+      landmarks.removeAll { $0 == loss }
+      finalLoss = nil
+      clearStory(for: story.audience)
+    }
     guard session.scenario != scenario || newCommands != commands else { return }
     let change = commands.firstDifference(from: newCommands)
     guard session.scenario == scenario, !isExternal, let change, change > .zero else {
@@ -426,12 +437,16 @@ package struct StoryTracker: Sendable {
   ///
   /// - Precondition: The run hasn't changed, up to the entry's time, since it was checked.
   package mutating func add(_ entry: StoryEntry) {
+    insert(entry)
+    addedEntry = entry
+  }
+
+  private mutating func insert(_ entry: StoryEntry) {
     advance(to: entry.time)
     let index = entries.partitioningIndex { ($0.timeTold, $0.recordTold) > (entry.time, entry.record) }
     entries.insert(entry, at: index)
     landmarks.insert(
       entry, at: landmarks.partitioningIndex { ($0.timeTold, $0.recordTold) > (entry.time, entry.record) })
-    addedEntry = entry
     if index < shownCount { clearStory(for: story.audience) }
   }
 }

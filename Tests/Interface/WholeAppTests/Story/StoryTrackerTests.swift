@@ -62,11 +62,17 @@ extension Session {
       1500ms op producer send ana 3
       until 2600ms
       """
-    let session = try Session("kafka", playing: script)
+    var session = try Session("kafka", playing: script)
     #expect(session.freshTracker.firstLoss(in: session.world) == nil)
     var controller = RunController(session, mode: .free)
     controller.tellWholeStory()
-    #expect(controller.storyTracker?.firstLoss(in: session.world) != nil)
+    var tracker = try #require(controller.storyTracker)
+    #expect(tracker.firstLoss(in: session.world) != nil)
+
+    // Someone takes over, and plays on.
+    session.advance(by: .milliseconds(500))
+    tracker.update(with: session)
+    #expect(tracker.entries == session.freshTracker.entries)
   }
 
   @Test func `a story that's told in small slices is the same`() throws {
