@@ -57,7 +57,7 @@ extension Session {
 
   @Test func `the player tells of a write that's lost just before the end`() throws {
     let script = """
-      set acks one
+      0s set acks one
       1490ms partition n1 producer | rest
       1500ms op producer send ana 3
       until 2600ms
