@@ -30,6 +30,8 @@ KEYS = [
 def connect(room, student, link):
     terminal = Terminal(room, room.login(student), "open=" + link)
     terminal.wait_for(" help ")
+    # A browser answers netsplit's question about the terminal. Until then, Esc waits to see if it's the answer.
+    terminal.press("\x1b[?1;2c")
     return terminal
 
 
